@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.net.Frame;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.Loop;
@@ -102,11 +103,14 @@ public final class InProcessConnection extends SocketlessConnection implements A
         return ConnectionState.of(this).userGroups();
     }
 
-    /// Whether it is open, and its client need not log in again. Otherwise it closes after the pending responses.
-    public CompletableFuture<Boolean> isUsable(long nowNs) {
+    /// Whether it is open, and a new login with the same credential would have the same result. Otherwise it closes
+    /// after the pending responses.
+    ///
+    /// @param current the newest users of this node, which the event loop may not have yet
+    public CompletableFuture<Boolean> isUsable(long nowNs, AccessControlImage current) {
         var usable = new CompletableFuture<Boolean>();
         boolean isRunning = run(() -> {
-            var refusal = ConnectionState.of(this).loginRefusal(nowNs);
+            var refusal = ConnectionState.of(this).loginReuseRefusal(nowNs, current);
             if (!refusal.isEmpty()) closeAfterResponses(refusal);
             usable.complete(closedReason == null && closingReason == null);
         });

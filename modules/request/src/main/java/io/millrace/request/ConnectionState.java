@@ -1,5 +1,6 @@
 package io.millrace.request;
 
+import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.net.Connection;
 import io.millrace.request.activity.ConnectedClient;
@@ -120,9 +121,9 @@ public final class ConnectionState {
         return login == null ? null : login.consoleSession();
     }
 
-    /// Why the client has to log in, or to log in again; empty if it need not.
-    public String loginRefusal(long nowNs) {
-        return login == null ? "" : login.refusal(nowNs);
+    /// See [SaslLogin#reuseRefusal]; empty on a listener without logins.
+    public String loginReuseRefusal(long nowNs, AccessControlImage current) {
+        return login == null ? "" : login.reuseRefusal(nowNs, current);
     }
 
     public void setLogin(SaslLogin login) {

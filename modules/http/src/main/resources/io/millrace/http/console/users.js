@@ -1,7 +1,7 @@
 // The users that log in with a password, and the permissions of all clients.
 
 import {h, div, every, replace, paragraph, button, heading, summaryLine, badge} from './dom.js';
-import {get, path, send} from './api.js';
+import {get, login, path, send, sessionTicket, userName} from './api.js';
 import {Table} from './table.js';
 import {field, openDialog, select, input, checkbox, deletion} from './dialog.js';
 import {note} from './note.js';
@@ -76,6 +76,7 @@ function setPassword(name, onChanged) {
     submit: async values => {
       const user = name || values.name;
       await send(name ? 'PUT' : 'POST', name ? path`users/${user}` : 'users', {body: name ? {password: values.password} : {name: user, password: values.password}});
+      if (name && name === userName() && !sessionTicket()) login(name, values.password); // the old one has just ended
       note(name ? `Changed the password of ${user}` : `Created ${user}`);
       await onChanged();
     },

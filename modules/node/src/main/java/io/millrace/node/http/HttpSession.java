@@ -11,7 +11,6 @@ import io.millrace.client.UnansweredException;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.PermissionCheck;
 import io.millrace.http.rest.route.Problem;
-import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Clock;
@@ -102,8 +101,9 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     /// When the connection was last found usable.
     private volatile long checkedNs;
 
-    /// The users at that time: a revoked token is noticed at once. Shared by the threads of the requests.
-    private volatile AccessControlImage checkedUsers;
+    /// The index of the metadata at that time, which has the users and the settings; -1 before the first check.
+    /// Shared by the threads of the requests.
+    private volatile long checkedIndex = -1;
 
     /// Written by the threads that use the session, and read by the one that closes idle sessions.
     private volatile long lastUseNs;
@@ -116,7 +116,6 @@ final class HttpSession implements KafkaSession, AutoCloseable {
         this.lastUseNs = cluster.clock().monotonicNs();
         this.checkedNs = lastUseNs;
         this.openedNs = lastUseNs;
-        this.checkedUsers = cluster.image().get().accessControl();
     }
 
     /// Logs in with a mechanism that has one message.
@@ -159,17 +158,17 @@ final class HttpSession implements KafkaSession, AutoCloseable {
         return lastUseNs;
     }
 
-    /// Whether the client need not log in again. This is asked once a second: requests that go to other nodes do
-    /// not pass the connection, which would refuse them.
-    @SuppressWarnings("ReferenceEquality") // another object after each change
+    /// Whether the client need not log in again. The connection is asked after each change of the metadata, so that
+    /// a change applies to the next request. It is also asked once a second, for time and the keys of a provider.
     boolean isUsable(long nowNs) throws InterruptedException {
-        var users = image().accessControl();
+        var image = image();
         boolean isRecent = nowNs - checkedNs < CHECK_INTERVAL_NS && nowNs - openedNs < lifetimeNs;
-        if (isClosed || (isRecent && users == checkedUsers)) return !isClosed;
+        if (isClosed || (isRecent && image.index() == checkedIndex)) return !isClosed;
         try {
-            if (!connection.isUsable(nowNs).get(LOGIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) isClosed = true;
+            var usable = connection.isUsable(nowNs, image.accessControl());
+            if (!usable.get(LOGIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) isClosed = true;
             checkedNs = nowNs;
-            checkedUsers = users;
+            checkedIndex = image.index();
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("a session cannot be checked: the client logs in again", e);
             isClosed = true;
@@ -283,6 +282,9 @@ final class HttpSession implements KafkaSession, AutoCloseable {
         var requests = isPoll ? cluster.polls() : cluster.requests();
         var sent = node == cluster.nodeId() ? connection.send(frame) : forward(requests, node, frame, timeout);
         var response = await(node, sent, timeout);
+        // the defaults of this response mean that the login has succeeded
+        if (!response.hasRemaining() && call.api() == ApiKeys.SASL_AUTHENTICATE)
+            throw new UnansweredException("the log of the node says why");
         return call.responseType()
                 .cast(
                         response.hasRemaining()

@@ -34,7 +34,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 /// The sessions of the clients of the HTTP port. Each has an [InProcessConnection], on which it logs in as a Kafka
 /// client does: a name and password with PLAIN, the token of an identity provider with OAUTHBEARER.
 ///
-/// A session is kept for further requests with the same credentials, of which only an HMAC is remembered.
+/// A session is kept for further requests with the same credentials, of which only an HMAC is remembered. It ends
+/// as soon as a new login with them would fail: see [HttpSession#isUsable].
 final class HttpSessions implements KafkaSessions {
 
     private static final String HMAC = "HmacSHA256";

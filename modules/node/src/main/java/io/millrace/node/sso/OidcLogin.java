@@ -273,10 +273,21 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
         var sessions = new LinkedHashMap<>(logins.sessions());
         var others = sessions.containsKey(SaslSettings.OAUTHBEARER) ? logins.tokens() : TokenVerifier.NONE;
         sessions.putIfAbsent(SaslSettings.OAUTHBEARER, Duration.ZERO);
-        return new SaslLogin.Settings(
-                sessions,
-                logins.passwords(),
-                token -> (ClaimsCipher.isEncrypted(token) ? sessionTokens : others).verify(token));
+        return new SaslLogin.Settings(sessions, logins.passwords(), new BearerTokens(sessionTokens, others));
+    }
+
+    /// The tokens of console sessions, and those of the identity provider.
+    private record BearerTokens(SessionTokens sessions, TokenVerifier provider) implements TokenVerifier {
+
+        @Override
+        public Result verify(String token) {
+            return (ClaimsCipher.isEncrypted(token) ? sessions : provider).verify(token);
+        }
+
+        @Override
+        public boolean hasKey(String signingKey) {
+            return provider.hasKey(signingKey);
+        }
     }
 
     @Override

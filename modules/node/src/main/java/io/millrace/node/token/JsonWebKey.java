@@ -26,9 +26,10 @@ import org.slf4j.LoggerFactory;
 
 /// A public key of an identity provider (RFC 7517).
 ///
-/// @param id        the `kid` of tokens that it signs; empty if it has none
-/// @param algorithm the only algorithm that it may be used for; empty for all that fit the key
-record JsonWebKey(String id, String algorithm, JWSVerifier verifier) {
+/// @param id         the `kid` of tokens that it signs; empty if it has none
+/// @param thumbprint the hash of the key (RFC 7638): a provider may give a new key the id of an old key
+/// @param algorithm  the only algorithm that it may be used for; empty for all that fit the key
+record JsonWebKey(String id, String thumbprint, String algorithm, JWSVerifier verifier) {
 
     private static final Logger LOG = LoggerFactory.getLogger(JsonWebKey.class);
 
@@ -74,6 +75,7 @@ record JsonWebKey(String id, String algorithm, JWSVerifier verifier) {
         var key = JWK.parse(members);
         return new JsonWebKey(
                 Objects.requireNonNullElse(key.getKeyID(), ""),
+                key.computeThumbprint().toString(),
                 Objects.toString(key.getAlgorithm(), ""),
                 verifier(key));
     }

@@ -13,7 +13,6 @@ import java.text.ParseException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Checks JSON Web Tokens (RFC 7519): the signature, and then the issuer, the audience and the time.
@@ -46,11 +45,15 @@ public final class JwtVerifier implements TokenVerifier {
         try {
             var parts = JOSEObject.split(token);
             var content = token.substring(0, token.lastIndexOf('.')).getBytes(US_ASCII);
-            var problem = findSignatureProblem(members(parts[0]), content, parts[2]);
-            return problem.isPresent() ? problem.get() : checkClaims(members(parts[1]));
+            return verify(members(parts[0]), content, parts[1], parts[2]);
         } catch (ParseException e) {
             return new Result.Invalid("a part of it is malformed: " + e.getMessage());
         }
+    }
+
+    @Override
+    public boolean hasKey(String signingKey) {
+        return keys.current().stream().anyMatch(key -> key.thumbprint().equals(signingKey));
     }
 
     /// The header and the claims are read as plain objects. The library's types would refuse a token for the type of
@@ -66,28 +69,30 @@ public final class JwtVerifier implements TokenVerifier {
         return members.get(name) instanceof String text ? text : "";
     }
 
-    private Optional<Result> findSignatureProblem(Map<String, Object> header, byte[] content, Base64URL signature) {
+    /// The claims are read only if the signature is right.
+    private Result verify(Map<String, Object> header, byte[] content, Base64URL claims, Base64URL signature)
+            throws ParseException {
         var algorithm = JWSAlgorithm.parse(text(header, "alg"));
         // neither a token without a signature, nor one whose signature needs a shared secret
         if (!JWSAlgorithm.Family.SIGNATURE.contains(algorithm))
-            return invalid("its algorithm is '%s'".formatted(algorithm));
-        if (header.containsKey("crit")) return invalid("it has extensions that must be understood");
+            return new Result.Invalid("its algorithm is '%s'".formatted(algorithm));
+        if (header.containsKey("crit")) return new Result.Invalid("it has extensions that must be understood");
         var id = text(header, "kid");
         boolean areKeysRecent = keys.areRecent(); // before they are looked at: newer ones may replace them
         var candidates = keys.current().stream()
                 .filter(key -> (id.isEmpty() || key.id().equals(id)) && key.fits(algorithm))
                 .toList();
-        if (candidates.stream().anyMatch(key -> key.verifies(algorithm, content, signature))) return Optional.empty();
+        for (var key : candidates) {
+            if (!key.verifies(algorithm, content, signature)) continue;
+            var result = checkClaims(members(claims));
+            return result instanceof Result.Valid valid ? valid.signedBy(key.thumbprint()) : result;
+        }
         var reason = candidates.isEmpty()
                 ? "the identity provider has no key '%s' for %s".formatted(id, algorithm)
                 : "its signature is wrong";
         boolean isKeyKnown = !candidates.isEmpty() && !id.isEmpty();
         if (!isKeyKnown) keys.requestRefresh();
-        return isKeyKnown || areKeysRecent ? invalid(reason) : Optional.of(new Result.Unknown(reason));
-    }
-
-    private static Optional<Result> invalid(String reason) {
-        return Optional.of(new Result.Invalid(reason));
+        return isKeyKnown || areKeysRecent ? new Result.Invalid(reason) : new Result.Unknown(reason);
     }
 
     private Result checkClaims(Map<String, Object> claims) {

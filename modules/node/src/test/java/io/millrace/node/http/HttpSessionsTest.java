@@ -119,6 +119,7 @@ class HttpSessionsTest implements FrameHandler {
         var login = new String(new SaslAuthenticateRequestData(in, version).authBytes(), UTF_8);
         logins.add(mechanism + " " + login.replace('\0', '|').replace('\u0001', '|'));
         if (login.contains("groups")) ConnectionState.of(connection).setUserGroups(Set.of("Group:sales"));
+        if (login.contains("unknown-key")) return Promise.completed(OutboundFrame.NONE);
         var response = new SaslAuthenticateResponseData();
         if (!login.contains("secret"))
             response.setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code()).setErrorMessage("wrong password");
@@ -168,6 +169,15 @@ class HttpSessionsTest implements FrameHandler {
         assertEquals(
                 503,
                 assertThrows(Problem.class, () -> open("10.0.0.1", "Bearer groups-secret"))
+                        .status());
+    }
+
+    /// A node sends no response if it cannot check a token now.
+    @Test
+    void aLoginWithoutAResponseGetsNoSession() {
+        assertEquals(
+                503,
+                assertThrows(Problem.class, () -> open("10.0.0.1", "Bearer unknown-key"))
                         .status());
     }
 

@@ -2,11 +2,13 @@ package io.millrace.node.token;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.model.Clock;
 import io.millrace.node.listener.ListenerLogins;
+import io.millrace.request.login.TokenVerifier;
 import io.millrace.request.login.TokenVerifier.Result;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -131,7 +133,14 @@ class JwtVerifierTest {
             quoteCharacter = '\'',
             value = {"'{\"alg\":\"RS256\",\"kid\":\"rsa\"}'", "'{\"alg\":\"ES256\"}'"})
     void aTokenOfTheIssuerNamesItsUser(String header) throws Exception {
-        assertEquals(new Result.Valid("billing", Duration.ofSeconds(60 + 30)), verifier.verify(token(header, CLAIMS)));
+        assertValid(new Result.Valid("billing", Duration.ofSeconds(60 + 30)), verifier, token(header, CLAIMS));
+    }
+
+    private static void assertValid(Result.Valid expected, TokenVerifier tokens, String token) {
+        var valid = assertInstanceOf(Result.Valid.class, tokens.verify(token));
+        var key = Objects.requireNonNull(valid.signingKey());
+        assertEquals(expected.signedBy(key), valid);
+        assertTrue(tokens.hasKey(key));
     }
 
     @ParameterizedTest
@@ -227,8 +236,9 @@ class JwtVerifierTest {
         var logins = ListenerLogins.read(values, "CLIENT", CLOCK);
         Objects.requireNonNull(logins.keys()).refresh(new SavedKeys(dir.resolve("saved by the listener")));
         var token = token("{\"alg\":\"ES256\"}", CLAIMS.replace("{", "{\"client_id\":\"shop\","));
-        assertEquals(
+        assertValid(
                 new Result.Valid("shop", Duration.ofSeconds(90)),
-                logins.settings().tokens().verify(token));
+                logins.settings().tokens(),
+                token);
     }
 }

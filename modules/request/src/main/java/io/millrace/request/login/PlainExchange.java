@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;
+import io.millrace.request.login.LoggedInUser.Credential;
+import io.millrace.request.login.LoggedInUser.ListenerPassword;
 import io.millrace.request.login.LoggedInUser.StoredPassword;
 import java.security.MessageDigest;
 import java.util.List;
@@ -20,8 +22,10 @@ final class PlainExchange implements SaslExchange {
     private static final List<String> MECHANISMS = List.of("SCRAM-SHA-512", "SCRAM-SHA-256");
 
     /// What the password of an unknown user is compared with, so that the response takes as long as for others.
+    private static final ScramCredential NO_CREDENTIAL = new ScramCredential("bm9ib2R5", "", "", 8_192);
+
     private static final StoredPassword NOBODY =
-            new StoredPassword(new ScramUser("", "SCRAM-SHA-512"), new ScramCredential("bm9ib2R5", "", "", 8_192));
+            new StoredPassword(new ScramUser("", "SCRAM-SHA-512"), NO_CREDENTIAL, NO_CREDENTIAL);
 
     private final Map<String, String> passwords;
     private final Supplier<AccessControlImage> accessControl;
@@ -48,8 +52,8 @@ final class PlainExchange implements SaslExchange {
 
         var expected = passwords.get(name);
         if (expected != null && MessageDigest.isEqual(expected.getBytes(UTF_8), password.getBytes(UTF_8)))
-            return accept(name, null);
-        var stored = storedPassword(name);
+            return accept(name, new ListenerPassword(expected));
+        var stored = storedPassword(name, accessControl.get());
         if (stored != null && checks.isRemembered(stored, password)) return accept(name, stored);
         var reason = stored == null && expected == null ? "there is no such user" : "wrong password";
         return new LoginStep.Compute(() -> {
@@ -58,16 +62,16 @@ final class PlainExchange implements SaslExchange {
         });
     }
 
-    private @Nullable StoredPassword storedPassword(String name) {
+    /// What the password of this user is compared with; null if the metadata has no such user.
+    static @Nullable StoredPassword storedPassword(String name, AccessControlImage accessControl) {
         for (var mechanism : MECHANISMS) {
-            var user = new ScramUser(name, mechanism);
-            var credential = accessControl.get().scramCredentials().get(user);
-            if (credential != null) return new StoredPassword(user, credential);
+            var stored = StoredPassword.find(new ScramUser(name, mechanism), accessControl);
+            if (stored != null) return stored;
         }
         return null;
     }
 
-    private static LoginStep accept(String name, @Nullable StoredPassword password) {
+    private static LoginStep accept(String name, Credential password) {
         return new LoginStep.Accept(new LoggedInUser(name, password), "");
     }
 

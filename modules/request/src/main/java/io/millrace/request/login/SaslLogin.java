@@ -106,9 +106,6 @@ public final class SaslLogin {
 
     private String userMechanism = "";
 
-    /// Whether the user is one of the listener's settings.
-    private boolean isUserOfListener;
-
     /// The users when the login was last found valid.
     private @Nullable AccessControlImage checked;
 
@@ -200,6 +197,11 @@ public final class SaslLogin {
                 Promise.completed(new SaslAuthenticateResponseData().setAuthBytes(response.getBytes(UTF_8)));
             case LoginStep.ContinueBinary(var response) ->
                 Promise.completed(new SaslAuthenticateResponseData().setAuthBytes(Utils.toArray(response)));
+            // a client can take its time between the messages of a login
+            case LoginStep.Accept(var newUser, var _)
+            when !newUser.isCredentialCurrent(mechanism, settings.get(), accessControl.get()) ->
+                apply(new LoginStep.Disconnect(
+                        "the credential of user '%s' has changed during its login".formatted(excerpt(newUser.name()))));
             case LoginStep.Accept(var newUser, var response) -> Promise.completed(accept(newUser, response));
             case LoginStep.Refuse(var reason, var message) -> {
                 fail(reason);
@@ -232,8 +234,6 @@ public final class SaslLogin {
         user = newUser;
         userMechanism = mechanism;
         checked = null;
-        boolean hasPassword = mechanism.equals(SaslSettings.PLAIN) || ScramMechanism.isScram(mechanism);
-        isUserOfListener = hasPassword && newUser.credential() == null;
         var session = newUser.session(settings.get().sessions().getOrDefault(mechanism, Duration.ZERO));
         // not before the check, or the session would end while its token is still valid
         sessionStartNs = clock.monotonicNs();
@@ -309,16 +309,25 @@ public final class SaslLogin {
         return userRefusal();
     }
 
+    /// Why this login must not stand in for a new login with the same credential; empty if it may. A client of the
+    /// HTTP port shows its credential with each request, so a new password applies to it at once.
+    ///
+    /// @param current the users; not older than those of the login
+    public String reuseRefusal(long nowNs, AccessControlImage current) {
+        var refusal = refusal(nowNs);
+        if (user == null || !refusal.isEmpty()) return refusal;
+        return user.isCredentialCurrent(userMechanism, settings.get(), current)
+                ? user.refusal(settings, current, clock.wallMs())
+                : "the credential of user '%s' has changed".formatted(user.name());
+    }
+
     /// Why the user that is logged in may not go on; empty if it may.
     @SuppressWarnings("ReferenceEquality") // another object after each change, and seldom without one
     String userRefusal() {
         if (user == null) return "";
-        if (isUserOfListener && !settings.get().passwords().containsKey(user.name()))
-            return "user '%s' was removed from the settings of the listener".formatted(user.name());
         var current = accessControl.get();
-        // a token expires also without a change
-        if (current == checked && !user.hasDelegationToken()) return "";
-        var refusal = user.refusal(current, clock.wallMs());
+        if (current == checked && user.dependsOnlyOnUsers()) return "";
+        var refusal = user.refusal(settings, current, clock.wallMs());
         if (refusal.isEmpty()) checked = current;
         return refusal;
     }

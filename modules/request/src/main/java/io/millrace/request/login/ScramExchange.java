@@ -6,6 +6,8 @@ import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.ScramUser;
 import io.millrace.model.Clock;
+import io.millrace.request.login.LoggedInUser.Credential;
+import io.millrace.request.login.LoggedInUser.ListenerPassword;
 import io.millrace.request.login.LoggedInUser.StoredPassword;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
@@ -46,7 +48,7 @@ final class ScramExchange implements SaslExchange {
     /// Null before the first message is answered.
     private @Nullable Challenge challenge;
 
-    private @Nullable StoredPassword password;
+    private @Nullable Credential password;
 
     /// The token with which the client logs in; null if it does with a password.
     private @Nullable DelegationToken token;
@@ -89,10 +91,10 @@ final class ScramExchange implements SaslExchange {
     }
 
     private LoginStep beginWithPassword(ScramFirstMessage first) {
-        var user = new ScramUser(userName, mechanism);
-        var stored = accessControl.get().scramCredentials().get(user);
-        if (stored == null) return beginWithUserOfListener(first);
-        password = new StoredPassword(user, stored);
+        var found = StoredPassword.find(new ScramUser(userName, mechanism), accessControl.get());
+        if (found == null) return beginWithUserOfListener(first);
+        password = found;
+        var stored = found.credential();
         var base64 = Base64.getDecoder();
         return challenge(
                 first,
@@ -106,6 +108,7 @@ final class ScramExchange implements SaslExchange {
     private LoginStep beginWithUserOfListener(ScramFirstMessage first) {
         var text = passwords.getOrDefault(userName, "");
         if (text.isEmpty()) return refuseUser("there is no such user with a password for " + mechanism);
+        password = new ListenerPassword(text);
         int iterations = SaslMechanisms.scram(mechanism).minIterations();
         return new LoginStep.Compute(() -> challenge(first, formatter.generateCredential(text, iterations)));
     }

@@ -64,8 +64,13 @@ final class TokenExchange implements SaslExchange {
     private LoginStep accept(Result.Valid token, String actAs) {
         if (!actAs.isEmpty() && !actAs.equals(token.user()))
             return refuse("the token of '%s' is used to act as another user".formatted(token.user()));
-        var session = token.session() == null ? null : new LoggedInUser.ConsoleSession(token.session());
-        return new LoginStep.Accept(new LoggedInUser(token.user(), session, token.remaining(), token.groups()), "");
+        return new LoginStep.Accept(
+                new LoggedInUser(token.user(), credentialOf(token), token.remaining(), token.groups()), "");
+    }
+
+    private static LoggedInUser.@Nullable Credential credentialOf(Result.Valid token) {
+        if (token.session() != null) return new LoggedInUser.ConsoleSession(token.session());
+        return token.signingKey() == null ? null : new LoggedInUser.AccessToken(token.signingKey());
     }
 
     private LoginStep refuse(String reason) {

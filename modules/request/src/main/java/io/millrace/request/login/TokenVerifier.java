@@ -17,14 +17,22 @@ public interface TokenVerifier {
 
         /// The token belongs to `user`.
         ///
-        /// @param remaining for how long the token is still valid
-        /// @param groups    the principals of the user's groups, such as `Group:finance`
-        /// @param session   the console session that the token belongs to, if any
+        /// @param remaining  for how long the token is still valid
+        /// @param groups     the principals of the user's groups, such as `Group:finance`
+        /// @param session    the console session that the token belongs to, if any
+        /// @param signingKey the key of an identity provider that has signed the token, if any; see [#hasKey]
         record Valid(
                 String user,
                 Duration remaining,
                 Set<String> groups,
-                @Nullable Uuid session) implements Result {
+                @Nullable Uuid session,
+                @Nullable String signingKey)
+                implements Result {
+
+            /// A token of a console session.
+            public Valid(String user, Duration remaining, Set<String> groups, @Nullable Uuid session) {
+                this(user, remaining, groups, session, null);
+            }
 
             /// A token of an identity provider.
             public Valid(String user, Duration remaining, Set<String> groups) {
@@ -34,6 +42,11 @@ public interface TokenVerifier {
             /// A token without groups.
             public Valid(String user, Duration remaining) {
                 this(user, remaining, Set.of());
+            }
+
+            /// The same token, with the key that has signed it.
+            public Valid signedBy(String key) {
+                return new Valid(user, remaining, groups, session, key);
             }
         }
 
@@ -48,4 +61,11 @@ public interface TokenVerifier {
 
     /// Checks a token. Does not block.
     Result verify(String token);
+
+    /// Whether this key can still sign tokens. An identity provider revokes tokens by withdrawing their key.
+    ///
+    /// @param signingKey from a [Result.Valid]
+    default boolean hasKey(String signingKey) {
+        return false;
+    }
 }

@@ -17,6 +17,7 @@ import io.millrace.request.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +29,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Logins of Kafka's own SCRAM client.
 class SaslLoginTest {
@@ -163,6 +166,66 @@ class SaslLoginTest {
         assertEquals("", login.refusal(0));
         assertEquals(Errors.NONE, logIn(changed));
         assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(ADA));
+    }
+
+    /// A node may apply both records at once, so that no image lacks the user.
+    @Test
+    void aUserThatIsDeletedAndCreatedAgainIsRefused() throws SaslException {
+        logIn(ADA);
+        var deletion = new ScramUnset(new ScramUser("ada", ADA.mechanism()));
+        image = image.after(List.of(deletion, ADA.record()), image.index() + 1);
+        assertEquals("user 'ada' was deleted", login.refusal(0));
+    }
+
+    @Test
+    void aConnectionOutlastsSeveralPasswordsButNotItsUser() throws SaslException {
+        apply(ADA.record());
+        logIn(ADA);
+        for (var password : List.of("second", "third")) apply(new TestUser("ada", password, ADA.mechanism()).record());
+        assertEquals("", login.refusal(0));
+        apply(new ScramUnset(new ScramUser("ada", ADA.mechanism())));
+        apply(ADA.record());
+        assertEquals("user 'ada' was deleted", login.refusal(0));
+    }
+
+    @Test
+    void aSnapshotEndsNoLoginWithTheCurrentPassword() throws SaslException {
+        apply(ADA.record());
+        logIn(ADA);
+        image = ClusterImage.EMPTY.after(image.records(), image.index());
+        assertEquals("", login.refusal(0));
+    }
+
+    @Test
+    void aLoginFailsIfItsPasswordChangesBetweenItsMessages() throws SaslException {
+        var client = ADA.client();
+        login.start(ADA.mechanism(), false);
+        var challenge = login.respond(client.evaluateChallenge(new byte[0])).value();
+        apply(new TestUser("ada", "changed", ADA.mechanism()).record());
+        login.respond(client.evaluateChallenge(challenge.authBytes()));
+        assertEquals("the credential of user 'ada' has changed during its login", login.failure());
+        assertFalse(login.hasUser());
+        assertFalse(login.hasResponse(), "the client tries again, since the same password may have been set");
+    }
+
+    /// PLAIN prefers the password for SCRAM-SHA-512, and bob has only the other one.
+    @ParameterizedTest
+    @ValueSource(strings = {"SCRAM-SHA-256", "SCRAM-SHA-512"})
+    void aLoginIsNotReusedAfterANewPasswordThatTheEventLoopLacks(String mechanism) {
+        sendPlain("bob", "hunter2");
+        assertEquals("", login.reuseRefusal(0, image.accessControl()));
+        var newest = image.after(List.of(new TestUser("bob", "changed", mechanism).record()), 2);
+        assertEquals("the credential of user 'bob' has changed", login.reuseRefusal(0, newest.accessControl()));
+    }
+
+    @Test
+    void aLoginIsNotReusedAfterItsMechanismIsTurnedOff() {
+        var sessions = new HashMap<>(Map.of("PLAIN", Duration.ZERO));
+        login = newLogin(() -> new SaslLogin.Settings(sessions, passwords, TokenVerifier.NONE));
+        sendPlain("ada", "secret");
+        sessions.clear();
+        assertEquals("", login.refusal(0));
+        assertEquals("the credential of user 'ada' has changed", login.reuseRefusal(0, image.accessControl()));
     }
 
     @Test
