@@ -192,6 +192,11 @@ final class SelectorDriver implements EventLoop.IoDriver {
         return staging;
     }
 
+    /// The wall clock, with which certificates are compared.
+    long wallMs() {
+        return clock.wallMs();
+    }
+
     /// The buffers of this loop's TLS connections.
     TlsBuffers tlsBuffers() {
         if (tlsBuffers == null) tlsBuffers = TlsBuffers.allocate();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.security.cert.X509Certificate;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.ExtendedSSLSession;
@@ -13,6 +14,7 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLKeyException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -144,7 +146,7 @@ final class TlsTransport implements Transport {
                 var status = result.getHandshakeStatus();
                 isStepPending = status == HandshakeStatus.NEED_TASK || status == HandshakeStatus.NEED_WRAP;
                 if (isEstablished) refuseRenegotiation(status);
-                else isEstablished = isComplete(status);
+                else if (isComplete(status)) establish();
                 canContinue = isStepPending || result.bytesConsumed() > 0;
             }
             case BUFFER_UNDERFLOW -> canContinue = false;
@@ -152,6 +154,24 @@ final class TlsTransport implements Transport {
             case CLOSED -> isClosedByPeer = true;
         }
         if (isClosedByPeer) canContinue = false;
+    }
+
+    private void establish() throws SSLException {
+        boolean asksForCertificate = engine.getNeedClientAuth() || engine.getWantClientAuth();
+        if (asksForCertificate && hasOutlivedCertificate(engine.getSession()))
+            throw new SSLException("the client resumes a session whose certificate has expired");
+        isEstablished = true;
+    }
+
+    /// The JDK checks a certificate when a session is created, and not when the session is resumed.
+    private boolean hasOutlivedCertificate(SSLSession session) {
+        try {
+            var certificate = (X509Certificate) session.getPeerCertificates()[0];
+            long expiryMs = certificate.getNotAfter().toInstant().toEpochMilli();
+            return session.getCreationTime() <= expiryMs && expiryMs < driver.wallMs();
+        } catch (SSLPeerUnverifiedException _) {
+            return false; // the JDK has no other way to say that there is no certificate
+        }
     }
 
     private void refuseRenegotiation(HandshakeStatus status) throws SSLException {
@@ -179,7 +199,7 @@ final class TlsTransport implements Transport {
             return false;
         }
         isStepPending = false;
-        isEstablished |= isComplete(status);
+        if (!isEstablished && isComplete(status)) establish();
         return true;
     }
 

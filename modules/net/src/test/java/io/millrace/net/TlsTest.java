@@ -1,6 +1,7 @@
 package io.millrace.net;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,6 +24,7 @@ import java.util.function.BiFunction;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,6 +97,31 @@ class TlsTest {
             }
         }
         assertEquals(List.of("CN=localhost", ""), List.copyOf(names));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void aSessionIsNotResumedAfterTheCertificateOfItsClientHasExpired(String protocol) throws Exception {
+        var clock = new TestClock();
+        var own = TestCertificate.create();
+        TlsEngineFactory engines = address -> {
+            var engine = own.serverEngine(address);
+            engine.setNeedClientAuth(true);
+            return engine;
+        };
+        try (var server = new TestServer(1, TestLimits.wide(), clock, (_, frame) -> TestServer.echo(frame), engines)) {
+            var address = server.listener.address();
+            Executable exchange = () -> {
+                try (var client = own.client(new Socket(address.getAddress(), address.getPort()), protocol)) {
+                    client.send(1);
+                    assertEquals(1, client.receiveNumber());
+                }
+            };
+            assertDoesNotThrow(exchange);
+            assertDoesNotThrow(exchange);
+            clock.advanceMs(System.currentTimeMillis() + Duration.ofDays(2).toMillis());
+            assertThrows(IOException.class, exchange);
+        }
     }
 
     @Test
