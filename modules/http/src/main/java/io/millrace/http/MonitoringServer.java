@@ -6,6 +6,7 @@ import io.millrace.http.rest.route.RouteTable;
 import io.millrace.http.rest.security.BrowserRequests;
 import io.millrace.http.schemas.SchemaApi;
 import io.millrace.http.server.HttpListener;
+import io.millrace.http.server.ServerTls;
 import io.millrace.http.sso.SingleSignOn;
 import io.millrace.http.sso.SingleSignOnApi;
 import java.io.IOException;
@@ -17,9 +18,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 import java.util.zip.GZIPOutputStream;
-import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,11 +97,7 @@ public final class MonitoringServer implements AutoCloseable {
     /// @param metrics   the content of `/metrics`
     /// @throws IOException when the address cannot be bound; the message says why, and what to do
     public static MonitoringServer open(
-            String host,
-            int port,
-            @Nullable Function<InetSocketAddress, SSLEngine> tls,
-            PrometheusMetrics metrics,
-            HealthChecks health)
+            String host, int port, @Nullable ServerTls tls, PrometheusMetrics metrics, HealthChecks health)
             throws IOException {
         var server =
                 new MonitoringServer(bind(host, port, tls, "--http HOST:PORT"), metrics, health, new ConsoleFiles());
@@ -120,9 +115,7 @@ public final class MonitoringServer implements AutoCloseable {
     }
 
     /// @param option with which the user chooses the address
-    private static HttpListener bind(
-            String host, int port, @Nullable Function<InetSocketAddress, SSLEngine> tls, String option)
-            throws IOException {
+    private static HttpListener bind(String host, int port, @Nullable ServerTls tls, String option) throws IOException {
         var address = host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
         if (address.isUnresolved())
             throw new IOException("cannot serve HTTP on %s: there is no such host".formatted(host));

@@ -10,8 +10,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
-import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +38,7 @@ public final class HttpListener implements AutoCloseable {
 
     private final ServerSocketChannel socket;
     private final InetSocketAddress address;
-    private final @Nullable Function<InetSocketAddress, SSLEngine> tls;
+    private final @Nullable ServerTls tls;
     private final Timeouts timeouts;
     private final Thread starter = Thread.ofVirtual().name("http-starter").unstarted(this::startAtFirstConnection);
 
@@ -55,7 +53,7 @@ public final class HttpListener implements AutoCloseable {
     private HttpListener(
             ServerSocketChannel socket,
             InetSocketAddress address,
-            @Nullable Function<InetSocketAddress, SSLEngine> tls,
+            @Nullable ServerTls tls,
             int maxConnections,
             Timeouts timeouts) {
         this.socket = socket;
@@ -67,19 +65,14 @@ public final class HttpListener implements AutoCloseable {
 
     /// Binds an address. Connections are accepted from [#start] on.
     ///
-    /// @param tls            creates an engine in server mode for the connection of a client; null for plain HTTP
+    /// @param tls            null for plain HTTP
     /// @param maxConnections further connections are closed
-    public static HttpListener bind(
-            InetSocketAddress address, @Nullable Function<InetSocketAddress, SSLEngine> tls, int maxConnections)
+    public static HttpListener bind(InetSocketAddress address, @Nullable ServerTls tls, int maxConnections)
             throws IOException {
         return bind(address, tls, maxConnections, Timeouts.DEFAULT);
     }
 
-    static HttpListener bind(
-            InetSocketAddress address,
-            @Nullable Function<InetSocketAddress, SSLEngine> tls,
-            int maxConnections,
-            Timeouts timeouts)
+    static HttpListener bind(InetSocketAddress address, @Nullable ServerTls tls, int maxConnections, Timeouts timeouts)
             throws IOException {
         var socket = ServerSocketChannel.open();
         try {

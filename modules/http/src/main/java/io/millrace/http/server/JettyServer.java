@@ -2,7 +2,6 @@ package io.millrace.http.server;
 
 import com.sun.net.httpserver.HttpHandler;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.URISyntaxException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
@@ -10,13 +9,12 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Function;
-import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.ArrayByteBufferPool;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -43,21 +41,19 @@ final class JettyServer {
     /// Of unused buffers, on the heap and outside it each. Further buffers are freed.
     private static final long MAX_POOLED_BYTES = 8 << 20;
 
-    /// How often to look for connections without a request.
+    /// How often to look for connections without a request, or with a certificate that is no longer valid.
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final ExecutorService requestThreads = Executors.newVirtualThreadPerTaskExecutor();
+    private final @Nullable ServerTls tls;
     private final OpenConnections connections;
     private final HttpHandler handler;
     private final Timeouts timeouts;
     private final Server server;
     private final LimitedConnector connector;
 
-    JettyServer(
-            @Nullable Function<InetSocketAddress, SSLEngine> tls,
-            OpenConnections connections,
-            HttpHandler handler,
-            Timeouts timeouts) {
+    JettyServer(@Nullable ServerTls tls, OpenConnections connections, HttpHandler handler, Timeouts timeouts) {
+        this.tls = tls;
         this.connections = connections;
         this.handler = handler;
         this.timeouts = timeouts;
@@ -103,6 +99,19 @@ final class JettyServer {
             IO.close(endPoint.getConnection()); // tells a client of HTTP/2 or TLS
             endPoint.close();
         }
+        if (tls == null) return;
+        for (var socket : connector.getConnectedEndPoints())
+            if (socket.getConnection() instanceof SslConnection connection) closeIfUntrusted(connection);
+    }
+
+    /// A certificate is checked only in a full handshake, and a connection or a resumed session can outlast it. The
+    /// connection is closed instead of answered, because a client shows a renewed certificate only on a new one.
+    ///
+    /// @return whether the connection was closed
+    private boolean closeIfUntrusted(SslConnection connection) {
+        if (tls == null || tls.trusts(connection.getSSLEngine().getSession())) return false;
+        connection.getEndPoint().close();
+        return true;
     }
 
     private void dispatch(Request request, Response response, Callback callback) {
@@ -121,6 +130,10 @@ final class JettyServer {
 
     private void serve(Request request, Response response, Callback callback) {
         try {
+            var endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
+            if (endPoint instanceof SslConnection.SslEndPoint encrypted
+                    && closeIfUntrusted(encrypted.getSslConnection()))
+                throw new IOException("the certificate of the client is no longer valid");
             new Exchange(request, response, timeouts.transfer(), connections::isCrowded).serve(handler);
         } catch (URISyntaxException e) {
             callback.failed(new HttpException.RuntimeException(400, "the URL is not valid: " + e.getReason()));

@@ -2,7 +2,6 @@ package io.millrace.http.server;
 
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.http.HttpCompliance;
 import org.eclipse.jetty.http.HttpFields;
@@ -36,7 +35,7 @@ final class Protocols {
     private Protocols() {}
 
     /// The first factory gets new connections.
-    static ConnectionFactory[] factories(@Nullable Function<InetSocketAddress, SSLEngine> tls) {
+    static ConnectionFactory[] factories(@Nullable ServerTls tls) {
         var config = new HttpConfiguration();
         config.setSendServerVersion(false);
         config.setRequestHeaderSize(MAX_REQUEST_HEAD_BYTES);
@@ -76,10 +75,10 @@ final class Protocols {
     /// Encrypts with the node's engines, so that renewed certificates and changed settings apply.
     private static final class Tls extends AbstractConnectionFactory {
 
-        private final Function<InetSocketAddress, SSLEngine> engines;
+        private final ServerTls engines;
         private final ConnectionFactory next;
 
-        Tls(Function<InetSocketAddress, SSLEngine> engines, ConnectionFactory next) {
+        Tls(ServerTls engines, ConnectionFactory next) {
             super("ssl");
             this.engines = engines;
             this.next = next;
@@ -87,7 +86,7 @@ final class Protocols {
 
         @Override
         public Connection newConnection(Connector connector, EndPoint endPoint) {
-            var engine = engines.apply((InetSocketAddress) endPoint.getRemoteSocketAddress());
+            var engine = engines.createEngine((InetSocketAddress) endPoint.getRemoteSocketAddress());
             engine.setHandshakeApplicationProtocolSelector(Tls::selectProtocol);
             var tls = new SslConnection(connector.getByteBufferPool(), connector.getExecutor(), null, endPoint, engine);
             tls.getSslEndPoint().setConnection(next.newConnection(connector, tls.getSslEndPoint()));

@@ -122,8 +122,7 @@ public final class MonitoringServerStartup implements AutoCloseable {
     private static MonitoringServer open(
             HostPort address, @Nullable ListenerTls tls, PrometheusMetrics metrics, StartupProgress progress) {
         try {
-            return MonitoringServer.open(
-                    address.host(), address.port(), tls == null ? null : tls::createEngine, metrics, progress);
+            return MonitoringServer.open(address.host(), address.port(), tls, metrics, progress);
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }

@@ -3,6 +3,7 @@ package io.millrace.node.tls;
 import io.millrace.certificate.PemSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.TlsSettings;
+import io.millrace.http.server.ServerTls;
 import io.millrace.model.Clock;
 import io.millrace.net.Loop;
 import io.millrace.net.TlsEngineFactory;
@@ -22,8 +23,10 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.network.ConnectionMode;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -38,7 +41,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// They are renewed while the node runs: after a change of the settings or of the files, new connections use the
 /// new ones. If clients could not connect with these, the old ones stay in use.
-public final class ListenerTls implements TlsEngineFactory {
+public final class ListenerTls implements TlsEngineFactory, ServerTls {
 
     private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
@@ -86,7 +89,11 @@ public final class ListenerTls implements TlsEngineFactory {
     /// @param principals makes the name of a user out of the name in a certificate
     /// @param settings   as Kafka's classes have got them
     private record Loaded(
-            SslFactory engines, SslPrincipalMapper principals, Map<String, Object> settings, ServerKeys keys) {}
+            SslFactory engines,
+            SslPrincipalMapper principals,
+            Map<String, Object> settings,
+            ServerKeys keys,
+            ClientTrust clients) {}
 
     private ListenerTls(String listener, Clock clock, Source source, Loaded loaded) {
         this.listener = listener;
@@ -127,6 +134,11 @@ public final class ListenerTls implements TlsEngineFactory {
     /// As the other method. Any thread.
     SSLEngine createEngine(String remoteHost, int remotePort) {
         return loaded.engines.createSslEngine(remoteHost, remotePort);
+    }
+
+    @Override
+    public boolean trusts(SSLSession session) {
+        return loaded.clients.trusts(session, clock.wallMs());
     }
 
     /// The certificates that new connections get.
@@ -231,7 +243,10 @@ public final class ListenerTls implements TlsEngineFactory {
                     texts.getOrDefault(TlsSettings.PRINCIPAL_RULES.name(), TlsSettings.PRINCIPAL_RULES.defaultValue());
             var store = created.sslEngineFactory().keystore();
             var keys = store == null ? ServerKeys.NONE : ServerKeys.of(store, keyPassword(texts));
-            return new Loaded(created, SslPrincipalMapper.fromRules(rules), settings, keys);
+            var clients = new ClientTrust(
+                    created.sslEngineFactory().truststore(),
+                    String.valueOf(settings.get(SslConfigs.SSL_TRUSTMANAGER_ALGORITHM_CONFIG)));
+            return new Loaded(created, SslPrincipalMapper.fromRules(rules), settings, keys, clients);
         } catch (IllegalArgumentException | GeneralSecurityException e) {
             throw new ConfigException(String.valueOf(e.getMessage()));
         }

@@ -37,6 +37,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Function;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
@@ -196,6 +199,36 @@ class ListenerTlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"HTTP_1_1", "HTTP_2"})
+    void anOpenHttpConnectionEndsWhenItsIssuerIsNoLongerTrusted(HttpClient.Version version) throws Exception {
+        var authority = CertificateAuthority.ofCluster("a test");
+        var key = authority.issue(
+                CertificateSubject.server("http", List.of("127.0.0.1")), Instant.now(), Duration.ofDays(1));
+        var file = Files.writeString(dir.resolve(version + ".pem"), key.toPem());
+        Function<CertificateAuthority, ConfigValues> trusting = issuer -> ConfigValues.of(Map.of(
+                "listener.name.http.ssl.keystore.type", "PEM",
+                "listener.name.http.ssl.keystore.location", file.toString(),
+                "listener.name.http.ssl.truststore.type", "PEM",
+                "listener.name.http.ssl.truststore.certificates", CertifiedKey.toPem(issuer.certificate()),
+                "listener.name.http.ssl.client.auth", "required"));
+        var tls = ListenerTls.load(TlsSettings.HTTP, trusting.apply(authority));
+        var keys = KeyManagerFactory.getInstance("PKIX");
+        keys.init(key.toKeyStore(PASSWORD), PASSWORD.toCharArray());
+        try (var server = MonitoringServer.open("127.0.0.1", 0, tls, new PrometheusMetrics(), () -> Readiness.READY);
+                var client = HttpClient.newBuilder()
+                        .version(version)
+                        .sslContext(trusting(authority, keys.getKeyManagers()))
+                        .build()) {
+            var page = URI.create(
+                    "https://127.0.0.1:%d/metrics".formatted(server.address().getPort()));
+            var request = HttpRequest.newBuilder(page).build();
+            assertEquals(200, client.send(request, BodyHandlers.discarding()).statusCode());
+            tls.renew(trusting.apply(CertificateAuthority.ofCluster("another test")));
+            assertThrows(IOException.class, () -> client.send(request, BodyHandlers.discarding()));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"HTTP_1_1", "HTTP_2"})
     void largeBodiesAreEncrypted(HttpClient.Version version) throws Exception {
         var authority = CertificateAuthority.ofCluster("a test");
         var file = dir.resolve("large.pem");
@@ -248,11 +281,11 @@ class ListenerTlsTest {
         }
     }
 
-    private static SSLContext trusting(CertificateAuthority authority) throws Exception {
+    private static SSLContext trusting(CertificateAuthority authority, KeyManager... keys) throws Exception {
         var trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(authority.toTrustStore());
         var context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
+        context.init(keys, trust.getTrustManagers(), null);
         return context;
     }
 
