@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.millrace.certificate.CertificateAuthority;
 import io.millrace.certificate.CertificateSubject;
 import java.io.IOException;
@@ -49,6 +53,8 @@ final class LoginCluster implements AutoCloseable {
     private final CertificateAuthority authority = CertificateAuthority.ofCluster("logins");
     private final Path certificate = SecureBroker.createServerCertificate(authority, directory);
     private final StubProvider provider = new StubProvider();
+    private final ECKey oldKey = new ECKeyGenerator(Curve.P_256).generate();
+    private final Path keys = directory.resolve("keys.json");
     private final Kdc kdc = new Kdc(directory);
     private final HttpClient https = https(null);
     private final int saslPort = Ports.free();
@@ -60,6 +66,7 @@ final class LoginCluster implements AutoCloseable {
     /// @param plainUsers the login module of PLAIN
     LoginCluster(String plainUsers) throws Exception {
         kdc.create("kafka/localhost");
+        Files.writeString(keys, new JWKSet(List.of(provider.keys().getKeys().getFirst(), oldKey)).toString());
         first = start(PLAIN_USERS + "=" + plainUsers, Ports.free(), Ports.free(), List.of());
         second = start("""
                 %s=%s
@@ -77,8 +84,6 @@ final class LoginCluster implements AutoCloseable {
     private BrokerProcess start(String more, int sasl, int tls, List<String> options) throws IOException {
         // with a detour, the node takes its listeners from the settings
         var setup = BrokerSetup.temporary(BrokerSetup.ACCESS_CONTROL, new BrokerSetup.Detour(sasl, sasl));
-        var keys = Files.writeString(
-                setup.home().resolve("keys.json"), provider.keys().toString());
         var settings = """
                 listeners=PLAINTEXT://%1$s,SASL_PLAINTEXT://127.0.0.1:%2$d,SSL://127.0.0.1:%3$d
                 advertised.listeners=PLAINTEXT://%1$s,SASL_PLAINTEXT://localhost:%2$d,SSL://127.0.0.1:%3$d
@@ -93,6 +98,7 @@ final class LoginCluster implements AutoCloseable {
                 listener.name.sasl_plaintext.gssapi.sasl.jaas.config=%5$s
                 sasl.kerberos.principal.to.local.rules=RULE:[1:$1]
                 sasl.oauthbearer.jwks.endpoint.url=%6$s
+                sasl.oauthbearer.jwks.endpoint.refresh.ms=10000
                 sasl.oauthbearer.expected.issuer=%7$s
                 sasl.oauthbearer.expected.audience=kafka
                 sasl.oauthbearer.clock.skew.seconds=1
@@ -120,18 +126,31 @@ final class LoginCluster implements AutoCloseable {
         return BrokerProcess.launch(new Millrace(), setup, options).awaitReady();
     }
 
-    Credentials password(String user, String mechanism) {
+    Credentials password(String user, String password, String mechanism) {
         var module = mechanism.equals("PLAIN") ? PLAIN_MODULE : MODULES + "scram.ScramLoginModule required";
-        var header = "Basic " + Base64.getEncoder().encodeToString((user + ":" + PASSWORD).getBytes(UTF_8));
+        var header = "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(UTF_8));
         return new Credentials(
                 https,
                 header,
-                sasl(mechanism, "%s username=\"%s\" password=\"%s\";".formatted(module, user, PASSWORD)),
+                sasl(mechanism, "%s username=\"%s\" password=\"%s\";".formatted(module, user, password)),
                 "");
     }
 
     Credentials accessToken(String user, Duration lifetime, String... groups) throws Exception {
-        var token = provider.sign(user, lifetime, Map.of("aud", "kafka", "groups", List.of(groups)));
+        return bearer(provider.sign(user, lifetime, Map.of("aud", "kafka", "groups", List.of(groups))));
+    }
+
+    /// A token that is valid until [#withdrawOldKey].
+    Credentials accessTokenOfOldKey(String user, Duration lifetime) throws Exception {
+        return bearer(provider.sign(oldKey, user, lifetime, Map.of("aud", "kafka")));
+    }
+
+    /// The nodes notice it within ten seconds.
+    void withdrawOldKey() throws IOException {
+        Files.writeString(keys, provider.keys().toString());
+    }
+
+    private Credentials bearer(String token) {
         var kafka = sasl(
                 "OAUTHBEARER", MODULES + "oauthbearer.OAuthBearerLoginModule required token=\"%s\";".formatted(token));
         kafka.put("sasl.login.callback.handler.class", StubProvider.FixedToken.class);
@@ -184,8 +203,8 @@ final class LoginCluster implements AutoCloseable {
         return new Credentials(https, "", kafka, "");
     }
 
-    Credentials certificate(String user) throws Exception {
-        var key = authority.issue(CertificateSubject.client(user), Instant.now(), Duration.ofDays(1));
+    Credentials certificate(String user, Duration lifetime) throws Exception {
+        var key = authority.issue(CertificateSubject.client(user), Instant.now(), lifetime);
         var file =
                 Files.writeString(directory.resolve(user + ".pem"), key.toPem()).toString();
         Map<String, Object> kafka = Map.of(
@@ -217,12 +236,12 @@ final class LoginCluster implements AutoCloseable {
     }
 
     private HttpClient https(@Nullable KeyStore identity) throws Exception {
-        var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(identity, PASSWORD.toCharArray());
+        var own = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        own.init(identity, PASSWORD.toCharArray());
         var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(authority.toTrustStore());
         var tls = SSLContext.getInstance("TLS");
-        tls.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        tls.init(own.getKeyManagers(), trust.getTrustManagers(), null);
         return HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(tls)

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.LoginCluster.Credentials;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -30,6 +32,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DynamicTest;
@@ -40,7 +43,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// Crosses every kind of login with every kind of connection and every way to end it. Each row has a user, a
-/// topic and a group of users with the same name.
+/// topic and a group of users with the same name. Logins end at the first node, and are used at the second.
 @MillraceOnly("Kafka has no HTTP port")
 @Tag("full")
 @Tag("security")
@@ -51,26 +54,34 @@ class LoginLifetimeScenario {
 
     private static final Duration LONG = Duration.ofHours(1);
     private static final Duration SHORT = Duration.ofSeconds(8);
-    private static final String PLAIN_USERS = LoginCluster.PLAIN_MODULE + " user_plain-user-denial=\"long-secret\"";
+    private static final String NEW_PASSWORD = "another-secret";
 
     private enum End {
         EXPIRY,
         LOGOUT,
         REVOCATION,
+        KEY_WITHDRAWAL,
+        CHANGE,
         DELETION,
-        REMOVAL_FROM_SETTINGS,
+        RECREATION,
+        PERMISSION_REMOVAL,
         USER_DENIAL,
         GROUP_DENIAL,
         NEW_GROUP_DENIAL;
 
         boolean isDenial() {
-            return name().endsWith("DENIAL");
+            return this == PERMISSION_REMOVAL || name().endsWith("DENIAL");
+        }
+
+        boolean takesSeconds() {
+            return this == EXPIRY || this == KEY_WITHDRAWAL;
         }
     }
 
     private enum Login {
         SCRAM,
         PLAIN,
+        LISTENER_USER,
         CERTIFICATE,
         KERBEROS,
         ACCESS_TOKEN,
@@ -81,18 +92,24 @@ class LoginLifetimeScenario {
 
         List<End> ends() {
             return switch (this) {
-                case SCRAM -> List.of(End.DELETION, End.USER_DENIAL);
-                case PLAIN -> List.of(End.REMOVAL_FROM_SETTINGS, End.USER_DENIAL);
-                case CERTIFICATE, KERBEROS -> List.of(End.USER_DENIAL);
-                case ACCESS_TOKEN -> List.of(End.EXPIRY, End.USER_DENIAL, End.GROUP_DENIAL);
+                case SCRAM ->
+                    List.of(End.CHANGE, End.DELETION, End.RECREATION, End.PERMISSION_REMOVAL, End.USER_DENIAL);
+                case PLAIN -> List.of(End.CHANGE, End.DELETION, End.RECREATION);
+                case LISTENER_USER -> List.of(End.CHANGE, End.DELETION, End.RECREATION, End.USER_DENIAL);
+                case CERTIFICATE -> List.of(End.EXPIRY, End.USER_DENIAL);
+                case KERBEROS -> List.of(End.USER_DENIAL);
+                case ACCESS_TOKEN -> List.of(End.EXPIRY, End.KEY_WITHDRAWAL, End.USER_DENIAL, End.GROUP_DENIAL);
                 case CONSOLE -> List.of(End.EXPIRY, End.LOGOUT, End.USER_DENIAL, End.GROUP_DENIAL);
-                case TOKEN_OF_USER -> List.of(End.EXPIRY, End.DELETION, End.USER_DENIAL);
+                case TOKEN_OF_USER ->
+                    List.of(End.EXPIRY, End.REVOCATION, End.DELETION, End.RECREATION, End.USER_DENIAL);
                 case TOKEN_OF_SESSION -> List.of(End.REVOCATION, End.GROUP_DENIAL, End.NEW_GROUP_DENIAL);
                 case TOKEN_FROM_OTHER -> List.of(End.GROUP_DENIAL);
             };
         }
 
+        /// Over HTTP, PLAIN would repeat the rows of SCRAM.
         boolean worksOn(Connection connection) {
+            if (this == PLAIN) return connection == Connection.KAFKA;
             return this != (connection == Connection.KAFKA ? CONSOLE : KERBEROS);
         }
     }
@@ -121,8 +138,10 @@ class LoginLifetimeScenario {
     }
 
     @AutoClose
-    private final LoginCluster cluster =
-            new LoginCluster(PLAIN_USERS + " user_plain-removal-from-settings=\"long-secret\";");
+    private final LoginCluster cluster = new LoginCluster(LoginCluster.PLAIN_MODULE + ";");
+
+    /// The passwords in the settings of the listener, by name. Guarded by itself.
+    private final Map<String, String> listenerUsers = new TreeMap<>();
 
     @AutoClose
     private final Admin admin = cluster.first.admin();
@@ -145,7 +164,7 @@ class LoginLifetimeScenario {
         for (var login : Login.values())
             for (var end : login.ends()) {
                 var name = (login + "-" + end).toLowerCase(Locale.ROOT).replace('_', '-');
-                var result = rows.submit(() -> {
+                var result = (end.takesSeconds() ? threads : rows).submit(() -> {
                     new Row(login, end, name).run();
                     return true;
                 });
@@ -164,6 +183,20 @@ class LoginLifetimeScenario {
 
         assertEquals(200, cluster.send(token, "GET /api/v1/topics/ann").statusCode());
         assertEquals(403, cluster.send(token, "GET /api/v1/acls").statusCode());
+    }
+
+    @Test
+    void anAdministratorChangesItsOwnPasswordAndKeepsItsTokens() throws Exception {
+        acl("allow", "User:carol", "cluster", "kafka-cluster");
+        createUser("carol", LoginCluster.PASSWORD);
+        var carol = awaitLogin("carol", LoginCluster.PASSWORD, "PLAIN");
+        var token = cluster.delegationToken(carol, LONG);
+
+        var change = cluster.send(carol, "PUT /api/v1/users/carol {\"password\": \"%s\"}".formatted(NEW_PASSWORD));
+
+        assertEquals(200, change.statusCode(), change.body());
+        assertEquals(401, cluster.send(carol, "GET /api/v1/users").statusCode());
+        assertEquals(200, cluster.send(token, "GET /api/v1/users").statusCode());
     }
 
     @Test
@@ -192,6 +225,35 @@ class LoginLifetimeScenario {
             var response = cluster.send(root(), "GET /api/v1/" + path);
             return response.statusCode() == 200 && response.body().contains(text);
         });
+    }
+
+    private void createUser(String name, String password) {
+        cluster.admin.expect(
+                201, "POST", "users", "{\"name\": \"%s\", \"password\": \"%s\"}".formatted(name, password));
+    }
+
+    /// @param password null removes the user
+    private void setListenerUser(String name, @Nullable String password) {
+        synchronized (listenerUsers) {
+            listenerUsers.compute(name, (_, _) -> password);
+            var module = new StringBuilder(LoginCluster.PLAIN_MODULE);
+            listenerUsers.forEach((user, secret) -> module.append(" user_%s=\"%s\"".formatted(user, secret)));
+            var change = List.of(new AlterConfigOp(
+                    new ConfigEntry(LoginCluster.PLAIN_USERS, module + ";"), AlterConfigOp.OpType.SET));
+            for (var node : List.of("1", "2"))
+                TestTopics.get(admin.incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.BROKER, node), change))
+                        .all());
+        }
+    }
+
+    /// Waits until the second node accepts this password.
+    private Credentials awaitLogin(String name, String password, String mechanism) {
+        var user = cluster.password(name, password, mechanism);
+        Await.until(
+                "the password of " + name,
+                () -> cluster.send(user, "GET /api/v1/nodes").statusCode() == 200);
+        return user;
     }
 
     private Credentials root() throws Exception {
@@ -237,10 +299,9 @@ class LoginLifetimeScenario {
                                 + each.getValue().get());
 
             endLogin();
-            if (end == End.EXPIRY)
+            if (end.takesSeconds())
                 Await.until(
-                        "the expiry of " + name,
-                        () -> refusals.values().stream().anyMatch(Future::isDone));
+                        "the end of " + name, () -> refusals.values().stream().anyMatch(Future::isDone));
             ended.countDown();
 
             for (var each : refusals.entrySet()) {
@@ -250,7 +311,9 @@ class LoginLifetimeScenario {
                 assertEquals(end.isDenial() ? 403 : 401, each.getValue().get(), what);
             }
             if (end.isDenial()) return;
-            assertEquals(401, cluster.send(user, "POST /api/v1/tokens").statusCode());
+            assertEquals(
+                    401,
+                    statusOf(() -> cluster.send(user, "POST /api/v1/tokens").statusCode()));
             if (served.contains(Connection.GROUP_STREAM))
                 awaitOnSecondNode("consumer-groups/" + name, "\"members\":[]");
         }
@@ -264,13 +327,20 @@ class LoginLifetimeScenario {
 
         private Credentials logIn(Duration lifetime) throws Exception {
             return switch (login) {
-                case SCRAM -> storedUser();
-                case PLAIN -> cluster.password(name, "PLAIN");
-                case CERTIFICATE -> cluster.certificate(name);
+                case SCRAM -> storedUser("SCRAM-SHA-512");
+                case PLAIN -> storedUser("PLAIN");
+                case LISTENER_USER -> {
+                    setListenerUser(name, LoginCluster.PASSWORD);
+                    yield awaitLogin(name, LoginCluster.PASSWORD, "PLAIN");
+                }
+                case CERTIFICATE -> cluster.certificate(name, lifetime);
                 case KERBEROS -> cluster.kerberos(name);
-                case ACCESS_TOKEN -> cluster.accessToken(name, lifetime, name);
+                case ACCESS_TOKEN ->
+                    end == End.KEY_WITHDRAWAL
+                            ? cluster.accessTokenOfOldKey(name, lifetime)
+                            : cluster.accessToken(name, lifetime, name);
                 case CONSOLE -> cluster.console(name, lifetime);
-                case TOKEN_OF_USER -> cluster.delegationToken(storedUser(), lifetime);
+                case TOKEN_OF_USER -> cluster.delegationToken(storedUser("PLAIN"), lifetime);
                 case TOKEN_OF_SESSION -> cluster.delegationToken(cluster.console(name, LONG), lifetime);
                 case TOKEN_FROM_OTHER -> {
                     try (var other = Admin.create(root().kafka())) {
@@ -284,14 +354,23 @@ class LoginLifetimeScenario {
             };
         }
 
-        private Credentials storedUser() {
-            cluster.admin.expect(
-                    201,
-                    "POST",
-                    "users",
-                    "{\"name\": \"%s\", \"password\": \"%s\"}".formatted(name, LoginCluster.PASSWORD));
-            awaitOnSecondNode("users", name);
-            return cluster.password(name, "SCRAM-SHA-512");
+        private Credentials storedUser(String mechanism) {
+            createUser(name, LoginCluster.PASSWORD);
+            return awaitLogin(name, LoginCluster.PASSWORD, mechanism);
+        }
+
+        private void deleteUser() {
+            if (login == Login.LISTENER_USER) setListenerUser(name, null);
+            else cluster.admin.expect(200, "DELETE", "users/" + name, "");
+        }
+
+        /// As soon as a node accepts the new password, it refuses the old login.
+        private void setNewPassword() throws Exception {
+            if (login == Login.LISTENER_USER) setListenerUser(name, NEW_PASSWORD);
+            else if (end == End.RECREATION) createUser(name, NEW_PASSWORD);
+            else cluster.admin.expect(200, "PUT", "users/" + name, "{\"password\": \"%s\"}".formatted(NEW_PASSWORD));
+            awaitLogin(name, NEW_PASSWORD, "PLAIN");
+            assertEquals(401, cluster.send(user, "GET /api/v1/topics").statusCode(), name);
         }
 
         private void endLogin() throws Exception {
@@ -303,15 +382,20 @@ class LoginLifetimeScenario {
                             200,
                             cluster.send(root(), "DELETE /api/v1/tokens/" + user.handle())
                                     .statusCode());
-                case DELETION -> cluster.admin.expect(200, "DELETE", "users/" + name, "");
-                case REMOVAL_FROM_SETTINGS -> {
-                    var change = new AlterConfigOp(
-                            new ConfigEntry(LoginCluster.PLAIN_USERS, PLAIN_USERS + ";"), AlterConfigOp.OpType.SET);
-                    for (var node : List.of("1", "2"))
-                        TestTopics.get(admin.incrementalAlterConfigs(
-                                        Map.of(new ConfigResource(ConfigResource.Type.BROKER, node), List.of(change)))
-                                .all());
+                case KEY_WITHDRAWAL -> cluster.withdrawOldKey();
+                case CHANGE -> setNewPassword();
+                case DELETION -> deleteUser();
+                case RECREATION -> {
+                    deleteUser();
+                    setNewPassword();
                 }
+                case PERMISSION_REMOVAL ->
+                    cluster.admin.expect(
+                            200,
+                            "DELETE",
+                            "acls?permission=allow&principal=User:%s&operation=all&resource_type=topic&resource_name=%1$s"
+                                    .formatted(name),
+                            "");
                 case USER_DENIAL -> acl("deny", "User:" + name, "topic", name);
                 case GROUP_DENIAL -> acl("deny", "Group:" + name, "topic", name);
                 case NEW_GROUP_DENIAL -> {
@@ -322,17 +406,51 @@ class LoginLifetimeScenario {
         }
 
         /// Returns the status of the first refusal.
-        private int useUntilRefused(Connection connection) {
+        private int useUntilRefused(Connection connection) throws Exception {
             try (var kafka = connection == Connection.KAFKA ? Admin.create(user.kafka()) : null) {
+                if (kafka != null && needsNewKafkaConnection()) return useAndConnectAgain(kafka);
                 return Await.value(name + " " + connection, Await.DEFAULT_TIMEOUT, () -> {
                     if (served.contains(connection) && !connection.waits()) ended.await();
-                    int status = kafka != null ? describe(kafka) : send(connection);
+                    int status = kafka != null ? describe(kafka) : statusOf(() -> send(connection));
                     if (status < 300) served.add(connection);
                     // a new group closes the connections of a token, and the client connects again
                     boolean retries = end == End.NEW_GROUP_DENIAL && status != 403;
                     boolean isStarting = status >= 500 && !served.contains(connection);
                     return status < 300 || retries || isStarting ? Optional.empty() : Optional.of(status);
                 });
+            }
+        }
+
+        /// As in Kafka, these ends apply at the next login. A listener's settings have no history, so a user that is
+        /// back before the next check has only a new password.
+        private boolean needsNewKafkaConnection() {
+            return end == End.CHANGE
+                    || end == End.KEY_WITHDRAWAL
+                    || (end == End.EXPIRY && login == Login.CERTIFICATE)
+                    || (end == End.RECREATION && login == Login.LISTENER_USER);
+        }
+
+        /// Returns the status of the first refusal of a new connection.
+        private int useAndConnectAgain(Admin open) throws Exception {
+            int first = describe(open);
+            if (first != 200) return first;
+            served.add(Connection.KAFKA);
+            ended.await();
+            if (end == End.CHANGE) assertEquals(200, describe(open), "the open connection of " + name);
+            return Await.value("a new connection of " + name, Await.DEFAULT_TIMEOUT, () -> {
+                try (var next = Admin.create(user.kafka())) {
+                    return Optional.of(describe(next)).filter(status -> status != 200);
+                }
+            });
+        }
+
+        /// An expired certificate gets no status: its connections are closed, and its handshakes fail.
+        private int statusOf(Await.Probe<Integer> request) throws Exception {
+            try {
+                return request.get();
+            } catch (IOException | UncheckedIOException e) {
+                if (login == Login.CERTIFICATE && end == End.EXPIRY) return 401;
+                throw e;
             }
         }
 

@@ -112,6 +112,10 @@ final class StubProvider implements AutoCloseable {
     }
 
     String sign(String user, Duration lifetime, Map<String, Object> more) throws Exception {
+        return sign(key, user, lifetime, more);
+    }
+
+    String sign(ECKey key, String user, Duration lifetime, Map<String, Object> more) throws Exception {
         long now = Instant.now().getEpochSecond();
         var claims = new HashMap<>(more);
         claims.putAll(Map.of("iss", issuer, "sub", user, "iat", now, "exp", now + lifetime.toSeconds()));
