@@ -130,7 +130,7 @@ export async function sendOnce(method, target, {query, body, signal, type} = {})
     throw new Problem(0, NO_RESPONSE);
   }
   const text = await response.text();
-  let content = {};
+  let content;
   try {
     content = text ? JSON.parse(text) : {};
   } catch {

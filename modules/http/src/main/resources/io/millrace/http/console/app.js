@@ -119,7 +119,7 @@ function askForLogin(reason, closable = false) {
       } catch (problem) {
         if (problem.status === 401) {
           logout();
-          throw new Error(problem.message);
+          throw new Error(problem.message, {cause: problem});
         }
       }
       start();

@@ -103,6 +103,6 @@ function requireJson(name, text) {
     JSON.parse(text);
     return text;
   } catch (error) {
-    throw new Error(`With a schema, the ${name} has to be JSON, and a text needs quotes. ${error.message}`);
+    throw new Error(`With a schema, the ${name} has to be JSON, and a text needs quotes. ${error.message}`, {cause: error});
   }
 }
