@@ -51,7 +51,9 @@ class PartsTest {
     @Test
     void noTestRunsTwiceInTheFullTier() {
         assertNone(
-                test -> partsOf("full", test) + (isInVerify(test) && !test.tags().contains("seeds") ? 1 : 0) > 1,
+                test -> partsOf("full", test)
+                                + (isInVerify(test) && !test.tags().contains("seeds") ? 1 : 0)
+                        > 1,
                 "leave it out of one of the parts in .ci/parts");
     }
 

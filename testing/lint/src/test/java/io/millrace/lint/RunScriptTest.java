@@ -27,7 +27,8 @@ class RunScriptTest {
     private static final String SCENARIOS = "testing/acceptance/src/test/java/";
     private static final String RESULTS_BY_TAG = "testing/acceptance/target/results-by-tag";
 
-    /// Notes the parts that it runs and its arguments, and then runs the commands of the file with that name, if there is
+    /// Notes the parts that it runs and its arguments, and then runs the commands of the file with that name, if there
+    /// is
     /// one.
     private static final String MAVEN = """
         #!/bin/bash
