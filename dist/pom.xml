@@ -87,7 +87,7 @@
                 <copy todir="${unpacked}/bin" file="${project.basedir}/../bin/millrace" preservelastmodified="true"/>
                 <chmod file="${unpacked}/bin/millrace" perm="755"/>
                 <copy todir="${unpacked}" preservelastmodified="true">
-                  <fileset dir="${project.basedir}/.." includes="LICENSE,NOTICE,docs/**,examples/**,deploy/**" excludes="docs/decisions/**,**/node_modules/**"/>
+                  <fileset dir="${project.basedir}/.." includes="CHANGELOG.md,LICENSE,NOTICE,docs/**,examples/**,deploy/**" excludes="docs/decisions/**,**/node_modules/**"/>
                   <fileset dir="${project.basedir}/src/main/assembly" includes="README.md"/>
                 </copy>
                 <!-- Dated to the start of this build: bin/millrace compares the sources with it. -->

@@ -34,7 +34,7 @@ set_security_defaults() {
     : "${ACLS:=enforced}" "${HTTPS:=enabled}"
   elif [ -z "${ACLS:-}" ] || [ -z "${HTTPS:-}" ]; then
     echo "WARN this cluster keeps the security settings of release 0.3; to turn on ACLs and HTTPS," \
-      "see docs/operate/kubernetes.md" >&2
+      "see 'Upgrade from the manifest of 0.3' in CHANGELOG.md" >&2
     add_listener PLAINTEXT 127.0.0.1:9094 127.0.0.1:9094
   fi
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.metadata.image.ClusterLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,9 +46,18 @@ class DocumentsTest {
                     Files.copy(file, home.resolve(CHECKOUT.relativize(file)));
             }
         }
-        for (var file : List.of("LICENSE", "NOTICE")) Files.copy(CHECKOUT.resolve(file), home.resolve(file));
+        for (var file : List.of("CHANGELOG.md", "LICENSE", "NOTICE"))
+            Files.copy(CHECKOUT.resolve(file), home.resolve(file));
         Files.copy(README, home.resolve("README.md"));
         assertEquals(List.of(), DocumentLinks.broken(home));
+    }
+
+    @Test
+    void theChangelogBeginsWithTheFeatureLevelOfThisBuild() throws IOException {
+        var levels = Files.readAllLines(CHECKOUT.resolve("CHANGELOG.md")).stream()
+                .filter(line -> line.startsWith("Feature level "))
+                .toList();
+        assertEquals("Feature level " + ClusterLevel.NEWEST.number() + ".", levels.getFirst());
     }
 
     @Test

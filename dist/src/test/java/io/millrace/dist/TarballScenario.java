@@ -35,7 +35,8 @@ class TarballScenario {
     @Test
     void itHoldsWhatPeopleNeedAndNothingElse() throws Exception {
         assertEquals(
-                new TreeSet<>(List.of("LICENSE", "NOTICE", "README.md", "bin", "deploy", "docs", "examples", "lib")),
+                new TreeSet<>(List.of(
+                        "CHANGELOG.md", "LICENSE", "NOTICE", "README.md", "bin", "deploy", "docs", "examples", "lib")),
                 names(home));
         var manual = names(Path.of("../docs"));
         manual.remove("decisions");

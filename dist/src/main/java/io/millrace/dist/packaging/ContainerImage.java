@@ -104,7 +104,7 @@ final class ContainerImage {
 
     private PackageFiles program() throws IOException {
         var files = new PackageFiles(time);
-        for (var name : List.of("LICENSE", "NOTICE", "aot", "bin", "lib"))
+        for (var name : List.of("CHANGELOG.md", "LICENSE", "NOTICE", "aot", "bin", "docs", "lib"))
             files.copy(distribution.resolve(name), HOME + "/" + name);
         // the engine checks each layer, so the launcher need not read the caches in each new container
         try (var caches = Files.newDirectoryStream(distribution.resolve("aot"), "*.aot")) {

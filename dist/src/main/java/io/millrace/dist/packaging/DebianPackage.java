@@ -65,7 +65,7 @@ final class DebianPackage {
         files.link("usr/bin/millrace", "../lib/millrace/bin/millrace");
         files.copy(distribution.resolve("completion/millrace.bash"), "usr/share/bash-completion/completions/millrace");
         files.copy(distribution.resolve("completion/_millrace"), "usr/share/zsh/vendor-completions/_millrace");
-        for (var name : List.of("deploy", "docs", "examples"))
+        for (var name : List.of("CHANGELOG.md", "deploy", "docs", "examples"))
             files.copy(distribution.resolve(name), "usr/share/doc/millrace/" + name);
         files.text(
                 "usr/share/doc/millrace/copyright",

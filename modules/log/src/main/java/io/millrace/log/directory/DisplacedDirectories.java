@@ -41,7 +41,7 @@ final class DisplacedDirectories {
         if (!disk.exists(stray)) return;
         if (disk.exists(path) || !expectsRecords(request)) {
             LOG.warn(
-                    "{} has earlier records of partition {}, which are not served; see \"a disk that ignores case\" in docs/operate/upgrading.md",
+                    "{} has earlier records of partition {}, which are not served; see \"A disk that ignores case\" in CHANGELOG.md",
                     stray,
                     name);
         } else {
