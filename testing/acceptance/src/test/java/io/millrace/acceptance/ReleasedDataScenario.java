@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// printed for all other records, and `group describe --json` for the groups. 9677a8e is release 0.1.
 /// 1c087a8 is release 0.2, and has also stored something with each feature that it added.
 /// So has a18a764, release 0.3, whose archives also contain its `bucket`.
-/// 5f0c0e3 and 159a626, releases 0.4 and 0.5, have stored the same, and their partitions were dormant.
+/// 5f0c0e3, 159a626 and 48a47e9d8, releases 0.4 to 0.6, have stored the same, and their partitions were dormant.
 @Tag("full")
 @Tag("upgrades")
 @MillraceOnly("the data directories are Millrace's")
@@ -83,7 +83,8 @@ class ReleasedDataScenario {
     @CsvSource({
         "a18a764, stopped, 0", "a18a764, killed, 500",
         "5f0c0e3, stopped, 0", "5f0c0e3, killed, 500",
-        "159a626, stopped, 0", "159a626, killed, 500"
+        "159a626, stopped, 0", "159a626, killed, 500",
+        "48a47e9d8, stopped, 0", "48a47e9d8, killed, 500"
     })
     void whatTheFeaturesOfLaterReleasesStoredCanBeRead(
             String release, String state, int lateRecords, @TempDir Path store) throws IOException {
