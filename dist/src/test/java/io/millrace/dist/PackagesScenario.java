@@ -77,7 +77,7 @@ class PackagesScenario {
     }
 
     @Test
-    void theKubernetesManifestUpgradesTheLastRelease(@TempDir Path release) throws Exception {
+    void theKubernetesManifestUpgradesTheThirdRelease(@TempDir Path release) throws Exception {
         InstallationScript.assertYaml();
         var build = "git -C .. archive a18a764 | tar x -C \"$0\" && MILLRACE_AOT=off \"$0/bin/millrace\" --version";
         assertTrue(InstallationScript.succeeds("sh", "-c", build, release.toString()), build);

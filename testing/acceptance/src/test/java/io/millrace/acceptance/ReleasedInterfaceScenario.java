@@ -11,38 +11,34 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
-/// Checks that scripts, dashboards and clients for each of [Releases#COMPARED] also work with this build.
+/// Checks that scripts, dashboards and clients for [Releases#PREVIOUS] also work with this build.
 ///
-/// `released/interface/COMMIT/answers.txt` has what a release declares, and what it answers to `requests.txt`. All
-/// of that must still hold, except for its `corrections.txt`. Additions pass. One run serves all releases.
-/// `-Dacceptance.record=true` records the answers again, always from the releases and never from this build.
+/// `released/interface/answers.txt` has what the release declares, and what it answers to `requests.txt`. All of
+/// that must still hold, except for `corrections.txt`. Additions pass. `-Dacceptance.record=true` records the
+/// answers again, always from the release and never from this build.
 ///
-/// The script uses every route, so it also serves [AuditedRoutes].
+/// The script uses every route, so it also serves [AuditedRoutes]. It keeps only one server busy at a time, so it
+/// has no [Weight].
 @Tag("full")
 @Tag("upgrades")
 @MillraceOnly("the commands and routes are Millrace's")
-@Weight(2)
 @Slow
 class ReleasedInterfaceScenario {
 
     private static final Path FILES =
             Path.of("src/test/resources/released/interface").toAbsolutePath();
+    private static final Path ANSWERS = FILES.resolve("answers.txt");
     private static final String HEADING =
-            "Recorded from %s by ReleasedInterfaceScenario. Do not edit: see corrections.txt.";
+            "Recorded from " + Releases.PREVIOUS + " by ReleasedInterfaceScenario. Do not edit: see corrections.txt.";
 
     /// An option of a command or a parameter of a route, among the facts of [DeclaredInterface].
     private static final Pattern OPTION = Pattern.compile("(?:parameter |(?=--))([\\w-]+)(?: VALUE)?");
@@ -53,27 +49,25 @@ class ReleasedInterfaceScenario {
     private static final Duration RECORD_TIMEOUT = Duration.ofMinutes(20);
     private static final int MAX_QUOTED_CHARS = 600;
 
-    private final Map<String, Answers> promised = new LinkedHashMap<>();
+    private final Answers promised;
     private final List<String> differences = new ArrayList<>();
 
-    @BeforeEach
-    void readAnswers() throws IOException {
-        for (var release : Releases.COMPARED) {
-            var corrections = Answers.read(FILES.resolve(release).resolve("corrections.txt"));
-            promised.put(release, Answers.read(answersOf(release)).correct(corrections));
-        }
+    ReleasedInterfaceScenario() throws IOException {
+        promised = Answers.read(ANSWERS).correct(Answers.read(FILES.resolve("corrections.txt")));
     }
 
     @Test
-    void everyAnswerOfTheReleasesStillHolds() throws Exception {
+    void everyAnswerOfTheReleaseStillHolds() throws Exception {
         var declared = new DeclaredInterface();
         try (var user = new ScriptedUser(declared, FILES)) {
             var offered = declared.list(user.node());
-            for (var subject : declaredSubjects()) differences.addAll(compare(subject, offered.of(subject), ""));
+            for (var subject : promised.subjects())
+                if (!ScriptedRequest.isSubject(subject))
+                    compare(subject, offered.of(subject), "").ifPresent(differences::add);
             var audited = new AuditedRoutes();
             for (var request : requests()) {
                 long startMs = System.currentTimeMillis();
-                differences.addAll(sendUntilSettled(user, request));
+                sendUntilSettled(user, request).ifPresent(differences::add);
                 audited.onReply(request, startMs);
             }
             AuditedRoutes.awaitLog(user);
@@ -86,8 +80,8 @@ class ReleasedInterfaceScenario {
 
     /// A node updates some figures in the background, and commands leave out what a busy node does not tell in time.
     ///
-    /// @return the differences of the last reply
-    private List<String> sendUntilSettled(ScriptedUser user, ScriptedRequest request) {
+    /// @return the difference of the last reply
+    private Optional<String> sendUntilSettled(ScriptedUser user, ScriptedRequest request) {
         boolean isRepeatable = request.isReadOnly() && differences.isEmpty();
         long deadlineNs = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
         return Await.value(request.subject(), Await.DEFAULT_TIMEOUT, () -> {
@@ -97,91 +91,54 @@ class ReleasedInterfaceScenario {
         });
     }
 
-    /// A description of the difference for each release that has promised more than `facts`.
-    private List<String> compare(String subject, Set<String> facts, String output) {
-        var found = new ArrayList<String>();
-        promised.forEach((release, answers) -> {
-            var missing = answers.missingFrom(subject, facts);
-            if (missing.isEmpty()) return;
-            var added = new TreeSet<>(facts);
-            added.removeIf(fact -> answers.of(subject).contains(fact) || fact.matches(".* (object|array)"));
-            var quoted = output.substring(0, Math.min(output.length(), MAX_QUOTED_CHARS));
-            found.add("%s: %s\n    missing: %s\n    new:     %s\n%s"
-                    .formatted(release, subject, missing, added, quoted.indent(8)));
-        });
-        return found;
+    /// A description of the difference, if the release has promised more than `facts`.
+    private Optional<String> compare(String subject, Set<String> facts, String output) {
+        var missing = promised.missingFrom(subject, facts);
+        if (missing.isEmpty()) return Optional.empty();
+        var added = new TreeSet<>(facts);
+        added.removeIf(fact -> promised.of(subject).contains(fact) || fact.matches(".* (object|array)"));
+        var quoted = output.substring(0, Math.min(output.length(), MAX_QUOTED_CHARS));
+        return Optional.of(
+                "%s\n    missing: %s\n    new:     %s\n%s".formatted(subject, missing, added, quoted.indent(8)));
     }
 
-    @ParameterizedTest
-    @FieldSource("io.millrace.acceptance.Releases#COMPARED")
-    void theAnswersAreRecordedFromTheReleaseAndTheWholeScript(String release) throws IOException {
-        assertEquals(
-                "# " + HEADING.formatted(release),
-                Files.readAllLines(answersOf(release)).getFirst());
+    @Test
+    void theAnswersAreRecordedFromTheReleaseAndTheWholeScript() throws IOException {
+        assertEquals("# " + HEADING, Files.readAllLines(ANSWERS).getFirst());
         assertIterableEquals(
-                requestsOf(release).stream()
+                releasedRequests().stream()
                         .map(ScriptedRequest::subject)
                         .sorted()
                         .toList(),
-                Answers.read(answersOf(release)).subjects().stream()
-                        .filter(ScriptedRequest::isSubject)
-                        .toList(),
+                promised.subjects().stream().filter(ScriptedRequest::isSubject).toList(),
                 "each request must be unique in its section, and recorded with -Dacceptance.record=true");
     }
 
     @Test
     void everyCommandAndRouteSucceedsInTheScriptOrIsListedWithAReason() throws IOException {
-        var others = new TreeSet<String>();
-        for (var release : Releases.COMPARED) {
-            var answers = Answers.read(answersOf(release));
-            var succeeded = successful(answers).stream()
-                    .filter(request -> !request.text().matches(".*(--help|--dry-run|dry_run).*"))
-                    .toList();
-            for (var subject : commandsAndRoutes(answers))
-                if (succeeded.stream().noneMatch(request -> request.calls(nameOf(subject)))) others.add(subject);
-        }
+        var answers = Answers.read(ANSWERS);
+        var succeeded = successful(answers).stream()
+                .filter(request -> !request.text().matches(".*(--help|--dry-run|dry_run).*"))
+                .toList();
+        var others = new TreeSet<>(commandsAndRoutes(answers));
+        others.removeIf(subject -> succeeded.stream().anyMatch(request -> request.calls(nameOf(subject))));
         assertEquals(notExercised(), others);
-    }
-
-    @Test
-    void everyOptionThatThePreviousReleaseAddedSucceedsInTheScript() throws IOException {
-        var older = Answers.read(answersOf(Releases.COMPARED.get(Releases.COMPARED.size() - 2)));
-        var answers = Answers.read(answersOf(Releases.PREVIOUS));
-        var succeeded = successful(answers);
-        var unused = new ArrayList<String>();
-        for (var subject : commandsAndRoutes(answers)) {
-            var calls = succeeded.stream().filter(request -> request.calls(nameOf(subject)));
-            // The subject of a route has the parameters of its path.
-            var used = subject + calls.map(ScriptedRequest::text).toList();
-            for (var fact : answers.of(subject)) {
-                var option = OPTION.matcher(fact);
-                if (option.matches() && !older.of(subject).contains(fact) && !used.contains(option.group(1)))
-                    unused.add(subject + " " + option.group(1));
-            }
-        }
-        assertEquals(List.of(), unused);
     }
 
     /// A command gets `--yes` together with its question. Scripts for an earlier release cannot pass it.
     @Test
-    void everyCommandThatCanAskRunsOnATerminalAsInEachRelease() throws Exception {
+    void everyCommandThatCanAskRunsOnATerminalAsInTheRelease() throws Exception {
         var commands = new DeclaredInterface().commands();
         var asking = new TreeSet<>(commands.subjects());
         asking.removeIf(command -> !commands.of(command).contains("--yes"));
         asking.removeAll(notExercised());
-        var untried = new ArrayList<String>();
-        for (var release : promised.entrySet()) {
-            var answers = release.getValue();
-            var unattended = successful(answers).stream()
-                    .filter(ScriptedRequest::isOnTerminal)
-                    .filter(request -> answers.of(request.subject()).contains(ScriptedReply.DOES_NOT_ASK))
-                    .toList();
-            for (var command : asking)
-                if (answers.subjects().contains(command)
-                        && unattended.stream().noneMatch(request -> request.calls(nameOf(command))))
-                    untried.add(release.getKey() + ": " + command);
-        }
-        assertEquals(List.of(), untried, "run them on a terminal in requests.txt, with something to lose");
+        asking.retainAll(promised.subjects());
+        var unattended = successful(promised).stream()
+                .filter(ScriptedRequest::isOnTerminal)
+                .filter(request -> promised.of(request.subject()).contains(ScriptedReply.DOES_NOT_ASK))
+                .toList();
+        asking.removeIf(command -> unattended.stream().anyMatch(request -> request.calls(nameOf(command))));
+        assertEquals(Set.of(), asking, "run them on a terminal in requests.txt, with something to lose");
     }
 
     @Test
@@ -209,14 +166,6 @@ class ReleasedInterfaceScenario {
                 .facts();
     }
 
-    /// What the releases declare, in contrast to their replies.
-    private Set<String> declaredSubjects() {
-        var subjects = new TreeSet<String>();
-        promised.values().forEach(answers -> subjects.addAll(answers.subjects()));
-        subjects.removeIf(ScriptedRequest::isSubject);
-        return subjects;
-    }
-
     private static List<String> commandsAndRoutes(Answers answers) {
         return answers.subjects().stream()
                 .filter(subject ->
@@ -242,25 +191,21 @@ class ReleasedInterfaceScenario {
     /// Commands run in the JVM of the script. So the recording needs a JVM with the classes of the release.
     @BeforeAll
     static void recordIfRequested() {
-        if (Boolean.getBoolean("acceptance.record")) Releases.COMPARED.forEach(ReleasedInterfaceScenario::recordFrom);
-    }
-
-    private static void recordFrom(String commit) {
-        var release = Releases.distribution(commit);
+        if (!Boolean.getBoolean("acceptance.record")) return;
+        var release = Releases.distribution(Releases.PREVIOUS);
         var command = List.of(
                 JavaHome.java(),
                 "-Dacceptance.millrace=" + release.resolve("bin/millrace"),
                 "-cp",
                 release.resolve("lib/*") + File.pathSeparator + System.getProperty("java.class.path"),
-                Recorder.class.getName(),
-                commit);
+                Recorder.class.getName());
         try (var recorder = ChildProcess.start("the recorder", Path.of("."), command, Releases.ENVIRONMENT)) {
             assertEquals(0, recorder.awaitExit(RECORD_TIMEOUT), recorder::transcript);
             recorder.lines().forEach(System.out::println);
         }
     }
 
-    /// Writes the `answers.txt` of the release that its argument names, and prints each reply.
+    /// Writes the `answers.txt` of the release whose classes it runs with, and prints each reply.
     static final class Recorder {
 
         private Recorder() {}
@@ -269,24 +214,38 @@ class ReleasedInterfaceScenario {
             var declared = new DeclaredInterface();
             try (var user = new ScriptedUser(declared, FILES)) {
                 var answers = declared.list(user.node());
-                for (var request : requestsOf(args[0])) {
+                for (var request : releasedRequests()) {
                     var reply = user.send(request);
                     System.out.print(request.subject() + "\n" + reply.text().indent(4));
                     answers.add(request.subject(), reply.stableFacts(request));
                 }
-                answers.write(answersOf(args[0]), HEADING.formatted(args[0]));
+                assertEquals(List.of(), unusedNewOptions(answers), "let them succeed in requests.txt");
+                answers.write(ANSWERS, HEADING);
             }
+        }
+
+        /// The options that the recording of a new release adds to the last recording, and that never succeed.
+        private static List<String> unusedNewOptions(Answers answers) throws IOException {
+            var older = Answers.read(ANSWERS);
+            var succeeded = successful(answers);
+            var unused = new ArrayList<String>();
+            for (var subject : commandsAndRoutes(answers)) {
+                if (notExercised().contains(subject)) continue;
+                var calls = succeeded.stream().filter(request -> request.calls(nameOf(subject)));
+                // The subject of a route has the parameters of its path.
+                var used = subject + calls.map(ScriptedRequest::text).toList();
+                for (var fact : answers.of(subject)) {
+                    var option = OPTION.matcher(fact);
+                    if (option.matches() && !older.of(subject).contains(fact) && !used.contains(option.group(1)))
+                        unused.add(subject + " " + option.group(1));
+                }
+            }
+            return unused;
         }
     }
 
-    private static Path answersOf(String release) {
-        return FILES.resolve(release).resolve("answers.txt");
-    }
-
-    private static List<ScriptedRequest> requestsOf(String release) throws IOException {
-        return requests().stream()
-                .filter(request -> request.releases().contains(release))
-                .toList();
+    private static List<ScriptedRequest> releasedRequests() throws IOException {
+        return requests().stream().filter(ScriptedRequest::isReleased).toList();
     }
 
     private static List<ScriptedRequest> requests() throws IOException {

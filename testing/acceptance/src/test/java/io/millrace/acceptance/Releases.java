@@ -3,6 +3,7 @@ package io.millrace.acceptance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.millrace.metadata.image.ClusterLevel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -11,14 +12,11 @@ import java.util.Map;
 /// Provides the distributions of earlier releases, which `testing/build-release` builds once and keeps.
 final class Releases {
 
-    /// The commit of the latest release, 0.5.
-    static final String PREVIOUS = "159a626";
+    /// The commit of the latest release, 0.6, whose programs must work with this build.
+    static final String PREVIOUS = "48a47e9d8";
 
-    /// The commit of release 0.4, whose feature level is lower still.
-    static final String WITH_LOWER_LEVEL = "5f0c0e3";
-
-    /// The releases whose programs must work with this build, the oldest first.
-    static final List<String> COMPARED = List.of("5f0c0e3", PREVIOUS);
+    /// The feature level of [#PREVIOUS].
+    static final ClusterLevel PREVIOUS_LEVEL = ClusterLevel.PAUSED_FETCHES;
 
     /// Creating start-up caches for a release takes longer than they save in a few starts.
     static final Map<String, String> ENVIRONMENT = Map.of("MILLRACE_AOT", "off");

@@ -20,9 +20,10 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Upgrades three nodes of an earlier release by the steps of `docs/operate/upgrading.md`, while clients write
 /// and read. That release has restored the cluster from a backup, and a node goes back to it on the way.
@@ -35,9 +36,21 @@ class RollingUpgradeScenario {
     private static final int NODES = 3;
     private static final String GROWN = "grown";
 
+    @Test
+    void noRecordFailsOrIsLostRepeatedOrReordered(@TempDir Path store) throws Exception {
+        upgradeFrom(Releases.PREVIOUS, Releases.PREVIOUS_LEVEL, store);
+    }
+
+    /// Releases 0.5 and 0.4.
+    @Tag("nightly")
     @ParameterizedTest
-    @ValueSource(strings = {Releases.PREVIOUS, Releases.WITH_LOWER_LEVEL})
-    void noRecordFailsOrIsLostRepeatedOrReordered(String commit, @TempDir Path store) throws Exception {
+    @CsvSource({"159a626, SPLITS", "5f0c0e3, LARGE_CLUSTERS"})
+    void olderReleasesAreUpgradedAsWell(String commit, ClusterLevel level, @TempDir Path store) throws Exception {
+        upgradeFrom(commit, level, store);
+    }
+
+    /// @param level the feature level of the release, which may be the newest
+    private static void upgradeFrom(String commit, ClusterLevel level, Path store) throws Exception {
         var previous = new Millrace(Releases.distribution(commit).resolve("bin/millrace"));
         var url = "file://" + store;
         var settings = Map.of("object.store.url", url);
@@ -61,7 +74,7 @@ class RollingUpgradeScenario {
                     "--partitions=" + CheckedTraffic.PARTITIONS,
                     "--replicas=3",
                     "--if-not-exists");
-            boolean hasSplits = commit.equals(Releases.PREVIOUS);
+            boolean hasSplits = level.includes(ClusterLevel.SPLITS);
             if (hasSplits) growTopic(bootstrap);
             try (var traffic = new CheckedTraffic(bootstrap)) {
                 traffic.awaitProgress();
@@ -74,8 +87,10 @@ class RollingUpgradeScenario {
                     // A node of the new release must also lead followers of the previous release.
                     awaitSuccess(bootstrap, "topic", "elect-leaders");
                     traffic.awaitProgress();
-                    // the older nodes would not pause the fetches of the child
-                    if (hasSplits && id == 1) assertEquals(1, partitionsOfANewGroup(cluster));
+                    // A group gets the child only if the older nodes would pause its fetches too.
+                    if (hasSplits && id == 1)
+                        assertEquals(
+                                level.includes(ClusterLevel.PAUSED_FETCHES) ? 2 : 1, partitionsOfANewGroup(cluster));
                 }
                 if (hasSplits) Await.until("a new group gets the child", () -> partitionsOfANewGroup(cluster) == 2);
                 for (var release : List.of(previous, new Millrace())) {
@@ -86,17 +101,20 @@ class RollingUpgradeScenario {
                     traffic.awaitProgress();
                 }
                 awaitNodesOfRelease(bootstrap, commit, 0);
-                awaitSuccess(bootstrap, "cluster", "upgrade");
                 var api = HttpApi.of(cluster, NODES);
-                Await.until(
-                        "the newest feature level",
-                        () -> api.get("cluster").required("feature_level").asInt() == ClusterLevel.NEWEST.number());
+                assertEquals(level.number(), featureLevel(api), "only `cluster upgrade` raises the level");
+                awaitSuccess(bootstrap, "cluster", "upgrade");
+                Await.until("the newest feature level", () -> featureLevel(api) == ClusterLevel.NEWEST.number());
                 traffic.awaitProgress();
                 traffic.finishAndVerify();
                 assertEquals(List.of("from the backup"), cluster.node(1).values("restored"));
                 assertTrue(AllSnapshotsScenario.registerSchema(cluster.node(1), "First") > 10_000);
             }
         }
+    }
+
+    private static int featureLevel(HttpApi api) {
+        return api.get("cluster").required("feature_level").asInt();
     }
 
     private static void growTopic(String bootstrap) {

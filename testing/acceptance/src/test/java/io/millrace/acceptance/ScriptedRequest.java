@@ -11,21 +11,21 @@ import java.util.stream.Stream;
 
 /// A command or an HTTP request of `requests.txt`, whose first lines describe the format.
 ///
-/// @param section  the heading above it
-/// @param until    what its output has to contain, or else it is repeated; a regular expression
-/// @param varying  the JSON fields whose values depend on timing
-/// @param values   the JSON fields whose values are compared too
-/// @param releases those of [Releases#COMPARED] that know it
+/// @param section    the heading above it
+/// @param until      what its output has to contain, or else it is repeated; a regular expression
+/// @param varying    the JSON fields whose values depend on timing
+/// @param values     the JSON fields whose values are compared too
+/// @param isReleased whether [Releases#PREVIOUS] knows it
 record ScriptedRequest(
-        String text, String section, String until, List<String> varying, List<String> values, List<String> releases) {
+        String text, String section, String until, List<String> varying, List<String> values, boolean isReleased) {
 
     static final String TERMINAL = "terminal";
 
-    private static final Pattern DIRECTIVE = Pattern.compile("(VARYING|VALUES|SINCE) (.+)");
+    private static final Pattern DIRECTIVE = Pattern.compile("(VARYING|VALUES|SINCE(?= unreleased$)) (.+)");
     private static final String SECTION_MARK = "  # ";
     private static final Pattern ALTERNATIVES = Pattern.compile("<([^<>]*)>");
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|\\S+");
-    private static final Pattern READ_ONLY = Pattern.compile("^GET |--dry-run|^millrace (why|version|export)"
+    private static final Pattern READ_ONLY = Pattern.compile("^GET |--dry-run|^millrace (why|status|version|export)"
             + "|^millrace( \\w+){1,2} (list|describe|status|show|count|get|check|verify|quorum|dump)\\b");
 
     static List<ScriptedRequest> readAll(Path file) throws IOException {
@@ -45,19 +45,11 @@ record ScriptedRequest(
             var until = parts.length == 2 ? parts[1] : "";
             var varying = directives.getOrDefault("VARYING", List.of());
             var values = directives.getOrDefault("VALUES", List.of());
-            var releases = releasesSince(
-                    directives.getOrDefault("SINCE", Releases.COMPARED).getFirst());
+            boolean isReleased = !directives.containsKey("SINCE");
             for (var text : expand(parts[0]).toList())
-                requests.add(new ScriptedRequest(text, section, until, varying, values, releases));
+                requests.add(new ScriptedRequest(text, section, until, varying, values, isReleased));
         }
         return requests;
-    }
-
-    private static List<String> releasesSince(String first) {
-        if (first.equals("unreleased")) return List.of();
-        int index = Releases.COMPARED.indexOf(first);
-        if (index < 0) throw new IllegalArgumentException(first + " is none of " + Releases.COMPARED);
-        return Releases.COMPARED.subList(index, Releases.COMPARED.size());
     }
 
     private static Stream<String> expand(String text) {

@@ -68,11 +68,11 @@ class SystemTestsScenario {
         run("cluster-faults", "--rounds", "5");
     }
 
-    /// It begins with an older release than by default, so that the feature level rises under its traffic.
+    /// It begins with release 0.4 instead of the previous release, so that the feature level rises under its traffic.
     @Test
     @Tag("soak")
     void nothingLeaksUnderTrafficAndFaults() {
-        var old = Releases.distribution(Releases.WITH_LOWER_LEVEL);
+        var old = Releases.distribution("5f0c0e3");
         run("soak", "--minutes", "16", "--old", old.toString());
     }
 
@@ -88,10 +88,10 @@ class SystemTestsScenario {
         run("year");
     }
 
-    /// [RollingUpgradeScenario] upgrades the later releases.
+    /// Releases 0.1 to 0.3, and the previous release. [RollingUpgradeScenario] upgrades the releases in between.
     @ParameterizedTest
     @Tag("rolling-upgrade")
-    @ValueSource(strings = {"9677a8e", "1c087a8", "a18a764"})
+    @ValueSource(strings = {"9677a8e", "1c087a8", "a18a764", Releases.PREVIOUS})
     void aClusterOfAReleaseIsUpgraded(String release) {
         run("rolling-upgrade", Releases.distribution(release).toString(), "--once");
     }
