@@ -207,7 +207,7 @@ class ReleasedDataScenario {
 
     /// The group has processed the first 20 of 30 jobs.
     private static void assertShareGroupPosition(String bootstrap) {
-        var jobs = run(bootstrap, "consume", "jobs", "--share-group", "workers", "--max", "10");
+        var jobs = run(bootstrap, "consume", "jobs", "--share-group", "workers", "--max", "10", "--follow");
         assertEquals(
                 IntStream.rangeClosed(21, 30).boxed().toList(),
                 jobs.stream().map(Integer::valueOf).sorted().toList());
