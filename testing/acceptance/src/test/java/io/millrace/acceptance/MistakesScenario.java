@@ -196,7 +196,7 @@ class MistakesScenario {
         assertHas("from 30 to " + MONTH_MS, cli(0, "topic restore orders --deleted-since " + before));
     }
 
-    /// Each order has the word `order` and a number of its own.
+    /// Each order has the word "order" and a number of its own.
     private void assertCounted(int orders) {
         var settings = Map.<String, Object>of(
                 "bootstrap.servers",

@@ -39,6 +39,7 @@ class LintTest {
             "--should-stop=ifError=FLOW",
             "-XDaddTypeAnnotationsToSymbol=true",
             "-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:NullAway:WARN"
+                    + " -Xep:MixedMutabilityReturnType:OFF" // it objects to every early `return List.of()`
                     + " -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true"
                     + withoutChecksForOtherLibraries());
 

@@ -88,6 +88,7 @@ public final class TargetAssignmentRules {
         update.setAssignment(new Assignment(epoch, update.context().nowMs()));
     }
 
+    @SuppressWarnings("UndefinedEquals") // a list and a set of the same names only miss each other in the cache
     private static <M extends GroupMember> GroupSpec groupSpec(ServerAssignedGroupUpdate<M> update) {
         var members = new TreeMap<String, GroupSpec.Member>();
         var topics = new TreeMap<Uuid, GroupSpec.Topic>();

@@ -57,7 +57,7 @@ final class MessageParser {
     /// Messages, and whether they are a batch: then the response is a list, too.
     ///
     /// @param keysJson the key of each message as the client has sent it, for the response
-    /// @param topics   the field `topic` of each message; empty texts where it is missing
+    /// @param topics   the field "topic" of each message; empty texts where it is missing
     record Parsed(List<NewMessage> messages, List<String> keysJson, List<String> topics, boolean isBatch) {}
 
     private final byte[] body;

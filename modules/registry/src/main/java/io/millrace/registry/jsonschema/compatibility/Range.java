@@ -21,7 +21,7 @@ record Range(Limit lower, Limit upper) {
 
         /// @param direction 1 for upper limits, -1 for lower ones
         private boolean isWithin(Limit other, int direction) {
-            int order = value.compareTo(other.value) * direction;
+            int order = direction > 0 ? value.compareTo(other.value) : other.value.compareTo(value);
             return order < 0 || (order == 0 && (isExcluded || !other.isExcluded));
         }
 
