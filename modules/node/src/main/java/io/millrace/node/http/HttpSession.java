@@ -88,6 +88,7 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     private final InProcessConnection connection;
     private final FrameHandler withoutLogin;
     private final Cluster cluster;
+    private final BooleanSupplier isSameUser;
     private volatile boolean isClosed;
 
     /// Null until the thread of a request asks for it.
@@ -110,6 +111,15 @@ final class HttpSession implements KafkaSession, AutoCloseable {
 
     /// @param withoutLogin handles the requests of clients that need no login
     HttpSession(InProcessConnection connection, FrameHandler withoutLogin, Cluster cluster) {
+        this(connection, withoutLogin, cluster, () -> true);
+    }
+
+    /// For a user that the connection has been given without a login.
+    ///
+    /// @param isSameUser whether a new session of the client would get that user too
+    HttpSession(
+            InProcessConnection connection, FrameHandler withoutLogin, Cluster cluster, BooleanSupplier isSameUser) {
+        this.isSameUser = isSameUser;
         this.withoutLogin = withoutLogin;
         this.connection = connection;
         this.cluster = cluster;
@@ -159,14 +169,15 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     }
 
     /// Whether the client need not log in again. The connection is asked after each change of the metadata, so that
-    /// a change applies to the next request. It is also asked once a second, for time and the keys of a provider.
+    /// a change applies to the next request. It is also asked once a second, for time, keys and mapping rules.
     boolean isUsable(long nowNs) throws InterruptedException {
         var image = image();
         boolean isRecent = nowNs - checkedNs < CHECK_INTERVAL_NS && nowNs - openedNs < lifetimeNs;
         if (isClosed || (isRecent && image.index() == checkedIndex)) return !isClosed;
         try {
             var usable = connection.isUsable(nowNs, image.accessControl());
-            if (!usable.get(LOGIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) isClosed = true;
+            if (!usable.get(LOGIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) || !isSameUser.getAsBoolean())
+                isClosed = true;
             checkedNs = nowNs;
             checkedIndex = image.index();
         } catch (ExecutionException | TimeoutException e) {

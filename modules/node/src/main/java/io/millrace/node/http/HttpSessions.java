@@ -182,7 +182,17 @@ final class HttpSessions implements KafkaSessions {
         return new HttpSession(
                 InProcessConnection.ofUser(handlers.anonymous(), nextLoop(), clientOf(credentials), user, Set.of()),
                 handlers.anonymous(),
-                cluster);
+                cluster,
+                () -> isUserOf(credentials.certificateName(), user));
+    }
+
+    /// The rules that map names to users can change while the node runs.
+    private boolean isUserOf(String certificateName, KafkaPrincipal user) {
+        try {
+            return user.equals(handlers.certificates().apply(certificateName));
+        } catch (IllegalArgumentException _) {
+            return false; // no rule matches the name any more
+        }
     }
 
     private Loop nextLoop() {

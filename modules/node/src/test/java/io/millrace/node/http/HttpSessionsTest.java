@@ -2,6 +2,7 @@ package io.millrace.node.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -35,6 +36,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
@@ -72,6 +75,8 @@ class HttpSessionsTest implements FrameHandler {
 
     private final SettableClock clock = new SettableClock();
 
+    private final AtomicReference<UnaryOperator<String>> mappingRules = new AtomicReference<>(name -> name);
+
     @AutoClose
     private final EventLoopGroup loops = EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE);
 
@@ -80,7 +85,7 @@ class HttpSessionsTest implements FrameHandler {
                     this,
                     this,
                     new AnonymousHttpClients(List.of(InetAddress.getLoopbackAddress()), true, true),
-                    name -> new KafkaPrincipal("User", name)),
+                    name -> new KafkaPrincipal("User", mappingRules.get().apply(name))),
             new HttpSession.Cluster(
                     1,
                     "PLAINTEXT",
@@ -202,6 +207,25 @@ class HttpSessionsTest implements FrameHandler {
     void aClientWithACertificateIsItsUserFromTheBeginning() throws Exception {
         var session = sessions.open(new Credentials(new InetSocketAddress("10.0.0.1", 5_000), "", "CN=ada"));
         assertEquals("User:CN=ada", session.user());
+    }
+
+    @Test
+    void theSessionOfACertificateEndsWhenTheRulesGiveItAnotherUserOrNone() throws Exception {
+        var eve = new Credentials(new InetSocketAddress("10.0.0.1", 5_000), "", "CN=eve");
+        mappingRules.set(_ -> "admin");
+        var asAdmin = sessions.open(eve);
+        assertSame(asAdmin, sessions.open(eve));
+
+        mappingRules.set(_ -> "eve");
+        clock.nowNs.addAndGet(Duration.ofSeconds(1).toNanos());
+        assertEquals("User:eve", sessions.open(eve).user());
+        assertFalse(asAdmin.isOpen());
+
+        mappingRules.set(name -> {
+            throw new IllegalArgumentException("no rule for " + name);
+        });
+        clock.nowNs.addAndGet(Duration.ofSeconds(1).toNanos());
+        assertThrows(Problem.class, () -> sessions.open(eve));
     }
 
     @Test
