@@ -207,10 +207,13 @@ class LauncherCacheTest {
         assertTrue(cacheOf("start").isPresent());
         assertEquals(1, sandbox.lines("home/reads").size());
 
-        Files.createFile(Path.of(cacheOf("start").orElseThrow() + ".trusted"));
+        var cache = Path.of(cacheOf("start").orElseThrow());
+        Files.writeString(Path.of(cache + ".size"), Files.size(cache) + "\n");
         sandbox.write("root/proc/sys/kernel/random/boot_id", "third");
         assertTrue(cacheOf("start").isPresent());
         assertEquals(1, sandbox.lines("home/reads").size(), "the cache of an image");
+        Files.writeString(cache, "trai");
+        assertEquals(Optional.empty(), cacheOf("start"));
     }
 
     /// The machine that builds a package has both programs, and Debian's BusyBox only md5sum.

@@ -108,7 +108,8 @@ final class ContainerImage {
             files.copy(distribution.resolve(name), HOME + "/" + name);
         // the engine checks each layer, so the launcher need not read the caches in each new container
         try (var caches = Files.newDirectoryStream(distribution.resolve("aot"), "*.aot")) {
-            for (var cache : caches) files.text(HOME + "/aot/" + cache.getFileName() + ".trusted", "");
+            for (var cache : caches)
+                files.text(HOME + "/aot/" + cache.getFileName() + ".size", Files.size(cache) + "\n");
         }
         files.link("usr/bin/millrace", "/" + HOME + "/bin/millrace");
         for (var name : List.of("docker-entrypoint.sh", "nc"))
