@@ -17,9 +17,8 @@ import org.junit.platform.launcher.TestPlan;
 
 /// Writes `target/results-by-tag`, from which `.ci/run` takes the results of the parts that have shared this JVM.
 ///
-/// Each line has a tag, `passed` or `failed`, and the tag's share of the seconds of the run. Scenarios share the time
-/// in
-/// proportion to their durations and weights. Synchronized: the threads of all tests call it.
+/// Each line has a tag, `passed` or `failed`, and the tag's share of the seconds of the run. Scenarios share the
+/// time in proportion to their durations and weights. Synchronized: the threads of all tests call it.
 public final class ResultsByTag implements TestExecutionListener {
 
     private static final Path FILE = Path.of("target", "results-by-tag");

@@ -27,9 +27,8 @@ class RunScriptTest {
     private static final String SCENARIOS = "testing/acceptance/src/test/java/";
     private static final String RESULTS_BY_TAG = "testing/acceptance/target/results-by-tag";
 
-    /// Notes the parts that it runs and its arguments, and then runs the commands of the file with that name, if there
-    /// is
-    /// one.
+    /// Notes the parts that it runs and its arguments. Then it runs the commands of the file that is named after
+    /// these parts, if there is one.
     private static final String MAVEN = """
         #!/bin/bash
         case "$*" in
@@ -141,8 +140,8 @@ class RunScriptTest {
 
     @Test
     void aChangeIncludesAllCommitsSinceItLastPassed() throws Exception {
+        append("modules/log/src/test/java/io/millrace/disk/FullDiskTest.java", "");
         Program.commitAll(checkout);
-        partsRun(0, "change");
         append("../change", "exit 1");
         for (var file : List.of("modules/log/pom.xml", "bin/millrace", "docs/page.md")) {
             append(file, "");
@@ -150,8 +149,13 @@ class RunScriptTest {
             partsRun(1, "change");
         }
         assertEquals(
-                "none,io/millrace/dist/**/*Test,io/millrace/log/**/*Test",
+                "none,io/millrace/disk/**/*Test,io/millrace/dist/**/*Test,io/millrace/log/**/*Test",
                 classesOfChange().getFirst());
+
+        Files.delete(folder.resolve("change"));
+        partsRun(0, "change");
+        partsRun(0, "change");
+        assertEquals("none", classesOfChange().getFirst());
     }
 
     @Test
