@@ -310,7 +310,7 @@ spec:
         app.kubernetes.io/instance: millrace
         app.kubernetes.io/part-of: millrace
       annotations:
-        checksum/settings: 1e45a7b16e3d047e0eaf02718d2b5469be908be9161acde772a3da937c999ee7
+        checksum/settings: 31353f23c0390924af163b28b78fb0116fb1837a854c8e0d7ead15dd9da7b89a
     spec:
       serviceAccountName: millrace
       # The preStop hook may copy the replicas of a removed node, or wait for another node. Other stops take seconds.
