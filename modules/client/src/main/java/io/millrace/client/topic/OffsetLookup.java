@@ -94,7 +94,7 @@ public final class OffsetLookup {
             boolean isOver = !kafka.mayRetryUntil(deadlineNs);
             if (isTemporary && isOver && mayLeaveOut) {
                 // without a login, even a healthy leader does not respond
-                if (!kafka.isOpen()) throw new UnansweredException("the login has ended");
+                if (!kafka.isOpen()) throw new UnansweredException("the session was closed");
                 break;
             }
             if (!isTemporary || isOver)

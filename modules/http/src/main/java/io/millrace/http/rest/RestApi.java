@@ -51,6 +51,7 @@ import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.http.rest.route.Route;
 import io.millrace.http.rest.route.RouteTable;
+import io.millrace.http.rest.route.SessionEnd;
 import io.millrace.http.rest.security.AclRoutes;
 import io.millrace.http.rest.security.BrowserRequests;
 import io.millrace.http.rest.security.KafkaSessions;
@@ -300,7 +301,13 @@ public final class RestApi implements HttpHandler, AutoCloseable {
             return withBody(exchange, body -> {
                 var headers = exchange.getRequestHeaders();
                 var request = new RestRequest(
-                        session, match.parameters(), query, headers, body, ClientWatch.of(exchange)::start);
+                        session,
+                        match.parameters(),
+                        query,
+                        headers,
+                        body,
+                        ClientWatch.of(exchange)::start,
+                        () -> orLoginRefusal(SessionEnd.closed(), exchange));
                 return run(match.entry(), request, exchange);
             });
         } catch (Problem problem) {
@@ -327,9 +334,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         } catch (Problem e) {
             problem = e;
         } catch (ClientException e) {
-            problem = e.failure() instanceof Failure.SessionEnded
-                    ? Problem.of(503, "not available now", "the session was closed", "repeat the request")
-                    : Problem.of(e.failure());
+            problem = e.failure() instanceof Failure.SessionEnded ? SessionEnd.closed() : Problem.of(e.failure());
         } catch (UnansweredException e) {
             var detail = "the cluster did not answer: " + e.getMessage();
             problem = isRead(exchange)

@@ -282,7 +282,7 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     @Override
     public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout)
             throws UnansweredException, InterruptedException {
-        if (!isOpen()) throw new UnansweredException("the login has ended");
+        if (!isOpen()) throw new UnansweredException("the session was closed");
         return exchange(node, call, timeout);
     }
 

@@ -3,11 +3,13 @@ package io.millrace.http.rest.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.read.MessageSource;
 import io.millrace.client.read.ReadBudget;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.route.SessionEnd;
 import io.millrace.http.rest.route.StreamedBody;
 import io.millrace.json.JsonOutput;
 import java.io.ByteArrayOutputStream;
@@ -45,6 +47,7 @@ final class EventStream implements StreamedBody {
 
     private final String topic;
     private final MessageSource source;
+    private final SessionEnd sessionEnd;
 
     /// The last message that was sent, by partition. With a group only that of the event, since the group has the
     /// offsets.
@@ -55,14 +58,15 @@ final class EventStream implements StreamedBody {
     /// When messages could be read last.
     private long readableNs;
 
-    EventStream(String topic, MessageSource source) {
-        this(topic, source, MAX_OUTAGE);
+    EventStream(String topic, MessageSource source, SessionEnd sessionEnd) {
+        this(topic, source, sessionEnd, MAX_OUTAGE);
     }
 
     /// @param maxOutage for how long nothing may be readable
-    EventStream(String topic, MessageSource source, Duration maxOutage) {
+    EventStream(String topic, MessageSource source, SessionEnd sessionEnd, Duration maxOutage) {
         this.topic = topic;
         this.source = source;
+        this.sessionEnd = sessionEnd;
         this.maxOutage = maxOutage;
     }
 
@@ -78,6 +82,15 @@ final class EventStream implements StreamedBody {
         StreamedBody.send(out, COMMENT);
         readableNs = System.nanoTime();
         try {
+            StreamedBody.send(out, error(writeUntilFailure(out)));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt(); // the node is stopping
+        }
+    }
+
+    /// Returns why the stream cannot go on.
+    private Problem writeUntilFailure(OutputStream out) throws IOException, InterruptedException {
+        try {
             while (true) {
                 var messages = poll();
                 try {
@@ -88,12 +101,9 @@ final class EventStream implements StreamedBody {
                 }
             }
         } catch (ClientException e) {
-            StreamedBody.send(out, error(Problem.of(e.failure())));
+            return e.failure() instanceof Failure.SessionEnded ? sessionEnd.explain() : Problem.of(e.failure());
         } catch (UnansweredException e) {
-            StreamedBody.send(
-                    out, error(Problem.of(504, "no answer", String.valueOf(e.getMessage()), "connect again")));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt(); // the node is stopping
+            return Problem.of(504, "no answer", String.valueOf(e.getMessage()), "connect again");
         }
     }
 

@@ -90,7 +90,8 @@ public final class ReadRoute implements Route {
             BrowserRequests.checkChange(request.headers());
             var source = members.open(request, group.get(), topic.name(), options(request), isStream);
             return isStream
-                    ? RestResponse.stream(EventStream.CONTENT_TYPE, new EventStream(topic.name(), source))
+                    ? RestResponse.stream(
+                            EventStream.CONTENT_TYPE, new EventStream(topic.name(), source, request.sessionEnd()))
                     : poll(request, topic.name(), source, max, Duration.ofMillis(timeoutMs));
         }
         var offsets = StartOffsets.of(request, topic);
@@ -99,7 +100,8 @@ public final class ReadRoute implements Route {
             EventStream.requireFewPartitions(offsets.size());
             if (request.option("partition").isEmpty()
                     && !request.option("offset").orElse("").contains(":")) source.addChildren();
-            return RestResponse.stream(EventStream.CONTENT_TYPE, new EventStream(topic.name(), source));
+            return RestResponse.stream(
+                    EventStream.CONTENT_TYPE, new EventStream(topic.name(), source, request.sessionEnd()));
         }
         var messages = source.poll(max, Duration.ofMillis(timeoutMs));
         return respond(request, topic.name(), messages, source);

@@ -99,6 +99,12 @@ public final class QueueRoutes {
         var parameters = Map.of("topic", topic);
         var content = ByteBuffer.wrap(body);
         return RedriveRoute.handle(new RestRequest(
-                request.kafka(), parameters, Map.of(), request.headers(), content, request.watchClient()));
+                request.kafka(),
+                parameters,
+                Map.of(),
+                request.headers(),
+                content,
+                request.watchClient(),
+                request.sessionEnd()));
     }
 }

@@ -23,13 +23,15 @@ import java.util.regex.Pattern;
 /// @param query      the parameters after the `?`, by name; the last one counts
 /// @param body       all of it, in an array
 /// @param watchClient for a route that waits; see [ClientWatch#start]
+/// @param sessionEnd for a route that reports errors after its response has begun
 public record RestRequest(
         KafkaSession kafka,
         Map<String, String> parameters,
         Map<String, String> query,
         Headers headers,
         ByteBuffer body,
-        Supplier<CompletableFuture<?>> watchClient) {
+        Supplier<CompletableFuture<?>> watchClient,
+        SessionEnd sessionEnd) {
 
     private static final Pattern DRY_RUN = Pattern.compile("\"dry_run\"\\s*+:\\s*+(?!false|null)");
 
@@ -40,7 +42,7 @@ public record RestRequest(
             Map<String, String> query,
             Headers headers,
             ByteBuffer body) {
-        this(kafka, parameters, query, headers, body, CompletableFuture::new);
+        this(kafka, parameters, query, headers, body, CompletableFuture::new, SessionEnd::closed);
     }
 
     /// @throws Problem when an escape sequence is invalid

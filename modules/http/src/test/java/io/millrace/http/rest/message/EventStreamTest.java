@@ -13,6 +13,7 @@ import io.millrace.client.read.PartitionSource;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.read.TopicInMemory;
 import io.millrace.client.read.TopicReader;
+import io.millrace.http.rest.route.SessionEnd;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
@@ -88,7 +89,7 @@ final class EventStreamTest {
     @Test
     void aStreamContinuesAfterAnOutage() {
         var client = new Client();
-        var stream = new EventStream(TopicInMemory.NAME, new BrokenSource(), Duration.ofMinutes(1));
+        var stream = new EventStream(TopicInMemory.NAME, new BrokenSource(), SessionEnd::closed, Duration.ofMinutes(1));
         assertThrows(IOException.class, () -> stream.writeTo(client));
         assertTrue(client.text().contains("\"value\":\"a\""), client.text());
     }
@@ -96,7 +97,7 @@ final class EventStreamTest {
     @Test
     void aStreamEndsWithAnErrorAfterALongOutage() {
         var client = new Client();
-        var stream = new EventStream(TopicInMemory.NAME, new BrokenSource(), Duration.ZERO);
+        var stream = new EventStream(TopicInMemory.NAME, new BrokenSource(), SessionEnd::closed, Duration.ZERO);
         assertThrows(IOException.class, () -> stream.writeTo(client));
         assertTrue(client.text().contains("event: error"), client.text());
     }
