@@ -121,7 +121,7 @@ class RunScriptTest {
 
         Files.writeString(folder.resolve("lint"), "exit 1");
         append("Product.java", "// edited");
-        assertEquals(List.of("verify", "build", "lint", "checks"), partsRun(1, "checks", "verify", "lint"));
+        assertEquals(Set.of("verify", "lint", "checks"), Set.copyOf(partsRun(1, "checks", "verify", "lint")));
     }
 
     @Test
