@@ -203,8 +203,9 @@
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency>
-        <!-- A KDC for tests, without what its shell and its logins with tokens need. -->
-        <groupId>org.apache.kerby</groupId><artifactId>kerb-simplekdc</artifactId><version>2.1.2</version>
+        <!-- A KDC for tests, without what its shell and its logins with tokens need. With 2.1.2, the
+             preauthentication of MIT Kerberos fails. -->
+        <groupId>org.apache.kerby</groupId><artifactId>kerb-simplekdc</artifactId><version>2.1.0</version>
         <exclusions>
           <exclusion><groupId>org.apache.kerby</groupId><artifactId>token-provider</artifactId></exclusion>
           <exclusion><groupId>org.jline</groupId><artifactId>*</artifactId></exclusion>
