@@ -163,8 +163,7 @@ class ListenerTlsTest {
                 "listener.name.http.ssl.keystore.location",
                 file.toString()));
         var tls = ListenerTls.load(TlsSettings.HTTP, values);
-        try (var server = MonitoringServer.open(
-                "127.0.0.1", 0, tls::createEngine, new PrometheusMetrics(), () -> Readiness.READY)) {
+        try (var server = MonitoringServer.open("127.0.0.1", 0, tls, new PrometheusMetrics(), () -> Readiness.READY)) {
             assertEquals(first.certificate(), certificateOf(server, authority));
             var renewed = authority.issue(subject, Instant.now(), Duration.ofDays(2));
             Files.writeString(file, renewed.toPem());
@@ -191,8 +190,7 @@ class ListenerTlsTest {
                         "listener.name.http.ssl.truststore.type", "PEM",
                         "listener.name.http.ssl.truststore.location", issuer.toString(),
                         "listener.name.http.ssl.client.auth", "required")));
-        try (var server = MonitoringServer.open(
-                "127.0.0.1", 0, tls::createEngine, new PrometheusMetrics(), () -> Readiness.READY)) {
+        try (var server = MonitoringServer.open("127.0.0.1", 0, tls, new PrometheusMetrics(), () -> Readiness.READY)) {
             assertThrows(IOException.class, () -> certificateOf(server, authority));
         }
     }
@@ -246,7 +244,7 @@ class ListenerTlsTest {
         var body = new byte[3_000_000];
         new Random(1).nextBytes(body);
         var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (var listener = HttpListener.bind(loopback, tls::createEngine, 10);
+        try (var listener = HttpListener.bind(loopback, tls, 10);
                 var client =
                         HttpClient.newBuilder().sslContext(trusting(authority)).build()) {
             listener.handle("/", exchange -> {
