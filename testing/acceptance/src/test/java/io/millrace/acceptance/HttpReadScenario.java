@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -151,23 +150,6 @@ class HttpReadScenario {
         // it has confirmed what it got
         api.expect(201, "POST", "topics/" + topic + "/messages", "{\"value\":77}");
         assertEquals(List.of(77), values(api.get(poll + "second").toString()));
-    }
-
-    /// A client takes status 401 as final, and would try no other node.
-    @Test
-    void aStreamOfANodeThatStopsDoesNotBlameTheLogin() throws Exception {
-        try (var broker = BrokerProcess.start(Map.of())) {
-            var messages = broker.httpUri("/api/v1/topics/" + TestTopics.create(broker, "stopped", 1) + "/messages");
-            var request = HttpRequest.newBuilder(messages).header("Accept", "text/event-stream");
-            var events = new StringBuilder();
-            try (var lines = HTTP.send(request.build(), BodyHandlers.ofLines()).body()) {
-                broker.terminate();
-                lines.forEach(events::append);
-            } catch (UncheckedIOException _) {
-                events.append("(the connection was closed)");
-            }
-            assertFalse(events.toString().contains("\"status\":401"), events::toString);
-        }
     }
 
     /// As behind a load balancer: every request goes to another node, also those for partitions that it does not

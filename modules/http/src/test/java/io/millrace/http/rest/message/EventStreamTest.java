@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.read.MessageSource;
 import io.millrace.client.read.NewRecords;
@@ -102,8 +103,23 @@ final class EventStreamTest {
         assertTrue(client.text().contains("event: error"), client.text());
     }
 
+    /// A client takes status 401 as final, and would try no other node.
+    @Test
+    void aStreamWhoseSessionClosesDoesNotBlameAValidLogin() {
+        var client = new Client();
+        var closed = new BrokenSource() {
+            @Override
+            public List<StoredMessage> poll(int max, Duration timeout) throws ClientException {
+                throw new ClientException(new Failure.SessionEnded());
+            }
+        };
+        var stream = new EventStream(TopicInMemory.NAME, closed, SessionEnd::closed);
+        assertThrows(IOException.class, () -> stream.writeTo(client));
+        assertTrue(client.text().contains("\"status\":503"), client.text());
+    }
+
     /// Has a message after two failures.
-    private static final class BrokenSource implements MessageSource {
+    private static class BrokenSource implements MessageSource {
 
         private final PartitionSource messages = source(new TopicInMemory().with("a"));
         private int polls;
