@@ -306,6 +306,15 @@ class ModuleDependencyTest {
     }
 
     @Test
+    void theListOfReadersOfOwnTopicSettingsShrinksWithTheCode() throws IOException {
+        var readers = everyClass().stream()
+                .filter(ModuleRules::readsOwnTopicSettings)
+                .map(AdministrationRules::sourceOf)
+                .toList();
+        assertEquals(new TreeSet<>(ModuleRules.OWN_TOPIC_SETTINGS_READERS), new TreeSet<>(readers));
+    }
+
+    @Test
     void aRequestInARouteIsFound() throws IOException {
         assertFinds(
                 "io/millrace/http/rest/Twin -> org/apache/kafka/common/message/FetchRequestData (use the module client)",

@@ -247,6 +247,47 @@ final class ModuleRules {
             Map.entry("org/apache/commons/compress/", Set.of("dist/packaging")),
             Map.entry("org/tinylog/", Set.of("cli")));
 
+    /// The only classes that may read the settings of a topic itself, which lack the inherited defaults. Others ask
+    /// a `TopicPolicy`, or `ClusterImage.ownPolicy`.
+    static final Set<String> OWN_TOPIC_SETTINGS_READERS = Set.of(
+            // they store, list, copy or compare them
+            "broker/admin/AlterConfigsHandlers",
+            "broker/admin/NamedResourceCheck",
+            "broker/admin/SettingListing",
+            "client/deadletter/DeadLetterCount",
+            "link/sync/ForwardedCreation",
+            "metadata/controller/AdoptedTopics",
+            "metadata/controller/BalancingMoves",
+            "metadata/controller/ConfigChanges",
+            "metadata/controller/FollowedTopics",
+            "metadata/controller/MirrorCreation",
+            "metadata/controller/MirrorSettings",
+            "metadata/controller/OwnerRules",
+            "metadata/controller/ReplicationFactorChange",
+            "metadata/image/ClusterImageBuilder",
+            "queue/sharestate/DeadLetterTopics",
+            "quorum/ReplicaRemovals",
+            "tiering/backup/SavedTopics",
+            "tiering/restore/MergedSettings",
+            "tiering/restore/TopicRebuild",
+            // they put them on top of the defaults
+            "metadata/controller/NodeRules",
+            "metadata/controller/SplitRules",
+            "metadata/controller/TopicSettingRules",
+            "metadata/image/ClusterImage",
+            "metadata/image/MinInSyncReplicas",
+            "node/cluster/StartPlan",
+            "node/partition/DecompressionLimit",
+            "request/EffectiveConfig",
+            "tiering/restore/TopicSource",
+            // they need a value that no default can change
+            "http/schemas/SchemaStore",
+            "replica/ReplicaTiers",
+            "replica/fetch/CatchUpThrottle",
+            // they check the product, and must not share its mistakes
+            "sim/cluster/InvariantChecker",
+            "sim/cluster/TieringChecker");
+
     /// Packages of a library in which a module has a class of its own that replaces the library's.
     private static final Map<String, String> REPLACED_PACKAGES = Map.of(
             "org/apache/ratis/util/",
@@ -391,7 +432,19 @@ final class ModuleRules {
         }
         found.addAll(nondeterministicUses(references, module));
         found.addAll(AdministrationRules.violations(references));
+        if (readsOwnTopicSettings(references)
+                && !OWN_TOPIC_SETTINGS_READERS.contains(AdministrationRules.sourceOf(references)))
+            found.add(name + " reads the settings of a topic without its defaults (ask a TopicPolicy)");
         return found;
+    }
+
+    /// Whether a class names the resource of a topic, and reads the settings of a resource.
+    static boolean readsOwnTopicSettings(ClassReferences references) {
+        var image = PRODUCT + "metadata/image/";
+        var members = references.members();
+        return members.contains(image + "ClusterImage#config")
+                && (members.contains(image + "ConfigResource#topic")
+                        || members.contains(image + "ConfigResource$Kind#TOPIC"));
     }
 
     /// The package `model.system` asks the C library for its error messages.

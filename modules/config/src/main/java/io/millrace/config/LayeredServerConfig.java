@@ -49,10 +49,8 @@ public record LayeredServerConfig(
                 .overriddenBy(node);
     }
 
-    /// The values of all settings of a topic, under the topic settings' names and in their units.
-    ///
-    /// @param topicConfigs the topic's own settings
-    public ConfigValues topicValues(Map<String, String> topicConfigs) {
+    /// What topics inherit, under the topic settings' names and in their units; see [TopicPolicy#inherit].
+    public ConfigValues topicDefaults() {
         var defaults = new HashMap<String, String>();
         defaults.put(TopicSettings.REMOTE_STORAGE.name(), defaultText(TopicSettings.REMOTE_STORAGE));
         // logs need it, although topics have no such setting
@@ -62,7 +60,7 @@ public record LayeredServerConfig(
             var serverDefault = serverDefault(key);
             if (serverDefault != null) defaults.put(key.name(), serverDefault.inTopicUnit());
         }
-        return ConfigValues.of(defaults).overriddenBy(topicConfigs);
+        return ConfigValues.of(defaults);
     }
 
     /// The value of a server setting and its source.

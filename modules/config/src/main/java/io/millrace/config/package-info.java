@@ -6,6 +6,7 @@
 /// - Startup: the package `startup` parses and validates files and flags
 /// - Values: [ConfigValues] has values in layers; [LayeredServerConfig] merges the startup configuration with
 ///   dynamic settings, for DescribeConfigs too
+/// - Meaning: [TopicPolicy] says what the settings of a topic mean
 /// - Addresses: [Listeners], [HostPort]
 ///
 /// What it is for:

@@ -45,13 +45,13 @@ class LayeredServerConfigTest {
     void aTopicUsesTheHighestLayerAndThereTheFinestUnit() {
         var start = Map.of("log.retention.hours", "2", "log.retention.minutes", "90", "log.roll.hours", "1");
         var layers = LayeredServerConfig.of(start, LAPTOP);
-        assertEquals(Duration.ofMinutes(90), layers.topicValues(Map.of()).get(TopicSettings.RETENTION));
-        assertEquals(Duration.ofHours(1), layers.topicValues(Map.of()).get(TopicSettings.SEGMENT_MS));
+        assertEquals(Duration.ofMinutes(90), layers.topicDefaults().get(TopicSettings.RETENTION));
+        assertEquals(Duration.ofHours(1), layers.topicDefaults().get(TopicSettings.SEGMENT_MS));
 
         var changed = layers.withDynamicConfigs(Map.of(), Map.of("log.retention.ms", "-1"), 1);
-        assertEquals(Duration.ofMillis(-1), changed.topicValues(Map.of()).get(TopicSettings.RETENTION));
+        assertEquals(Duration.ofMillis(-1), changed.topicDefaults().get(TopicSettings.RETENTION));
 
-        var own = changed.topicValues(Map.of("retention.ms", "7"));
+        var own = changed.topicDefaults().overriddenBy(Map.of("retention.ms", "7"));
         assertEquals(Duration.ofMillis(7), own.get(TopicSettings.RETENTION));
     }
 

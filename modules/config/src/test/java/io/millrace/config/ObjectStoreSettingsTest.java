@@ -113,7 +113,7 @@ class ObjectStoreSettingsTest {
 
     private static void assertTiered(boolean expected, Map<String, String> startup, Map<String, String> topic) {
         var server = LayeredServerConfig.of(startup, DerivedDefaults.HostResources.SMALLEST);
-        assertEquals(expected, server.topicValues(topic).get(TopicSettings.REMOTE_STORAGE));
+        assertEquals(expected, server.topicDefaults().overriddenBy(topic).get(TopicSettings.REMOTE_STORAGE));
         assertEquals(
                 Boolean.toString(expected),
                 server.describeTopic(TopicSettings.REMOTE_STORAGE, topic).text());

@@ -332,6 +332,10 @@ public final class Shard {
                         changed.now(), changed.partitions().stream().mapToInt(Integer::intValue)));
         if (delta.levelChanged()) image.topics().forEach(this::configure);
         else applyConfigs(delta.configs());
+        // the first split of a topic ends an inherited compaction
+        for (var changed : delta.changed())
+            if (!changed.now().splits().isEmpty()
+                    && !before.hasSplits(changed.now().name())) configure(changed.now());
         for (var id : changedRemoteLogs) {
             var slot = localPartitions.find(id);
             if (slot == null) continue;

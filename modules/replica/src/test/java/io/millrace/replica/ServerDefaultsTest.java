@@ -34,7 +34,7 @@ class ServerDefaultsTest {
         "log.segment.bytes, 7000000, segment.bytes, 7000000"
     })
     void aDefaultHasTheEffectOfItsTopicSetting(String name, String value, String topicName, String topicValue) {
-        var expected = TopicConfig.from(DEFAULTS.topicValues(Map.of(topicName, topicValue)));
+        var expected = TopicConfig.from(DEFAULTS.topicDefaults().overriddenBy(Map.of(topicName, topicValue)));
         assertNotEquals(expected, ofTopic(DEFAULTS));
         assertEquals(expected, ofTopic(LayeredServerConfig.of(Map.of(name, value), HOST)));
         assertEquals(expected, ofTopic(DEFAULTS.withDynamicConfigs(Map.of(), Map.of(name, value), 1)));
@@ -52,6 +52,6 @@ class ServerDefaultsTest {
     }
 
     private static TopicConfig ofTopic(LayeredServerConfig server) {
-        return TopicConfig.from(server.topicValues(Map.of()));
+        return TopicConfig.from(server.topicDefaults());
     }
 }

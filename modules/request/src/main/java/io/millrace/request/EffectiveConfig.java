@@ -14,6 +14,7 @@ import io.millrace.config.SettingRegistry;
 import io.millrace.config.ShareGroupSettings;
 import io.millrace.config.StreamsGroupSettings;
 import io.millrace.config.TopicDefaults;
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
 import io.millrace.config.ViewSettings;
 import io.millrace.metadata.image.ClusterImage;
@@ -96,7 +97,8 @@ public final class EffectiveConfig {
 
     /// The effective values of a topic's settings.
     public ConfigValues topicValues(ClusterImage image, String topic) {
-        return layers(image).topicValues(image.config(ConfigResource.topic(topic)));
+        return TopicPolicy.inherit(
+                layers(image).topicDefaults(), image.config(ConfigResource.topic(topic)), image.hasSplits(topic));
     }
 
     /// Describes the settings of a topic. If the topic itself demands that records are synced before they are
@@ -105,19 +107,30 @@ public final class EffectiveConfig {
     /// @param overrides the settings of the topic itself
     /// @param replicas  its replication factor, which determines the default of `min.insync.replicas`
     public List<DescribedSetting> describeTopic(ClusterImage image, Map<String, String> overrides, int replicas) {
-        return describeTopic(image, overrides, replicas, _ -> true);
+        return describeTopic(image, overrides, replicas, false, _ -> true);
     }
 
-    /// The same for the settings whose names are wanted.
+    /// The same for the settings whose names are wanted, of a topic that may have grown in key order.
     public List<DescribedSetting> describeTopic(
-            ClusterImage image, Map<String, String> overrides, int replicas, Predicate<String> isWanted) {
+            ClusterImage image,
+            Map<String, String> overrides,
+            int replicas,
+            boolean hasSplits,
+            Predicate<String> isWanted) {
         var layers = layers(image);
         var described = withBothDurabilities(overrides);
         return TopicSettings.ALL.stream()
                 .filter(key -> isWanted.test(key.name()))
-                .map(key -> key.equals(TopicSettings.MIN_INSYNC_REPLICAS)
-                        ? withDefault(layers.describeTopic(key, described), key.name(), defaultMinInSync(replicas))
-                        : layers.describeTopic(key, described))
+                .map(key -> {
+                    var setting = layers.describeTopic(key, described);
+                    if (key.equals(TopicSettings.MIN_INSYNC_REPLICAS))
+                        return withDefault(setting, key.name(), defaultMinInSync(replicas));
+                    if (!key.equals(TopicSettings.CLEANUP_POLICY)
+                            || setting.isDefault()
+                            || overrides.containsKey(key.name())) return setting;
+                    var effective = TopicPolicy.inherit(layers.topicDefaults(), overrides, hasSplits);
+                    return new DescribedSetting(key, effective.text(key.name()), setting.source(), setting.synonyms());
+                })
                 .toList();
     }
 

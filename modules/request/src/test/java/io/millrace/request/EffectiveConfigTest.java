@@ -1,18 +1,24 @@
 package io.millrace.request;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.ConfigSource;
 import io.millrace.config.DescribedSetting;
 import io.millrace.config.ServerSettings;
+import io.millrace.config.TopicPolicy;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
+import io.millrace.metadata.image.MetadataRecord.SplitChanged;
+import io.millrace.model.Split;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EffectiveConfigTest {
 
@@ -34,6 +40,25 @@ class EffectiveConfigTest {
         assertEquals(1, configs.serverValues(ClusterImage.EMPTY).get(ServerSettings.REPLICATION_FACTOR));
         var given = TestRequests.configs(Map.of("default.replication.factor", "2"));
         assertEquals(2, given.serverValues(ThreeNodeImage.with()).get(ServerSettings.REPLICATION_FACTOR));
+    }
+
+    /// The controller cannot refuse the settings that a node starts with.
+    @ParameterizedTest
+    @CsvSource({"compact, ''", "'compact,delete', delete"})
+    void aTopicWithSplitsOrConsumersDoesNotInheritCompaction(String inherited, String effective) {
+        var configs = TestRequests.configs(Map.of("log.cleanup.policy", inherited));
+        var orders = ConfigResource.topic("orders");
+        assertTrue(TopicPolicy.of(configs.topicValues(ThreeNodeImage.withOrders(), "orders"))
+                .isCompacted());
+        for (var record : List.of(
+                new SplitChanged(ThreeNodeImage.ORDERS, Split.open(0, 1, 2, 0)),
+                new ConfigSet(orders, "retention.consumers", "billing"))) {
+            var image = ThreeNodeImage.withOrders(record);
+            assertEquals(effective, configs.topicValues(image, "orders").text("cleanup.policy"));
+            var described = configs.describeTopic(
+                    image, image.config(orders), 1, image.hasSplits("orders"), "cleanup.policy"::equals);
+            assertEquals(effective, described.getFirst().text());
+        }
     }
 
     /// Tools find a broker's id under either name.

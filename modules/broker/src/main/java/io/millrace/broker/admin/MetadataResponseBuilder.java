@@ -1,7 +1,5 @@
 package io.millrace.broker.admin;
 
-import io.millrace.config.TopicSettings;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.access.Operation;
@@ -168,9 +166,9 @@ final class MetadataResponseBuilder {
     }
 
     private SplitsField splitsOf(Topic topic) {
-        var settings = context.image().config(ConfigResource.topic(topic.name()));
-        boolean isEnforced = Boolean.parseBoolean(settings.get(TopicSettings.ENFORCE_PARTITIONER.name()));
-        var declared = Partitioner.named(settings.get(TopicSettings.PARTITIONER.name()));
+        var policy = context.image().ownPolicy(topic.name());
+        boolean isEnforced = policy.enforcesPartitioner();
+        var declared = policy.partitioner().flatMap(Partitioner::named);
         return new SplitsField(declared.orElse(isEnforced ? Partitioner.MURMUR2 : null), topic.splits());
     }
 

@@ -79,7 +79,7 @@ final class SettingListing {
         int replicas = image.topic(topic.name())
                 .map(found -> found.partitions().getFirst().original().size())
                 .orElse(1);
-        return configs.describeTopic(image, image.config(topic), replicas, isWanted);
+        return configs.describeTopic(image, image.config(topic), replicas, image.hasSplits(topic.name()), isWanted);
     }
 
     /// @param stored the settings of the resource itself
@@ -140,10 +140,10 @@ final class SettingListing {
     private static boolean isOfQueue(ClusterImage image, String topic, ConfigValues stored) {
         var group = image.config(new ConfigResource(ConfigResource.Kind.GROUP, topic));
         boolean hasShareGroup = group.keySet().stream().anyMatch(name -> name.startsWith("share."));
-        var consumers = stored.get(TopicSettings.RETENTION_CONSUMERS);
+        var policy = image.ownPolicy(topic);
+        var consumers = policy.consumers();
         if (!NAMES_OF_QUEUES.stream().allMatch(stored::isSet)) return hasShareGroup && consumers.contains(topic);
         if (hasShareGroup) return true;
-        return stored.get(TopicSettings.DELIVERY_DELAY).equals("on")
-                && (consumers.isEmpty() || consumers.contains(topic));
+        return policy.allowsDelays() && (consumers.isEmpty() || consumers.contains(topic));
     }
 }

@@ -1,8 +1,6 @@
 package io.millrace.broker.group;
 
-import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.UndoImage;
@@ -108,11 +106,9 @@ public final class FirstOffsets {
 
     /// @param topic may be a view
     private static boolean isKeptFor(String group, Topic topic, ClusterImage image) {
-        var setting = TopicSettings.RETENTION_CONSUMERS;
+
         return image.topic(image.sourceId(topic.id()))
-                .map(source -> image.config(ConfigResource.topic(source.name())).get(setting.name()))
-                .map(setting::parse)
-                .filter(groups -> groups.contains(group) || groups.contains(TopicSettings.ALL_CONSUMERS))
+                .filter(source -> image.ownPolicy(source.name()).waitsFor(group))
                 .isPresent();
     }
 }

@@ -1,9 +1,7 @@
 package io.millrace.broker.group;
 
 import io.millrace.config.ConfigKey;
-import io.millrace.config.ConfigValues;
 import io.millrace.config.GroupSettings;
-import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.assign.GroupSpec;
 import io.millrace.coordinator.group.state.ClusterView;
 import io.millrace.coordinator.group.state.GroupCommand.MetadataChanged;
@@ -167,10 +165,8 @@ record ImageClusterView(ClusterImage image, boolean pausesFetches) implements Cl
     @Override
     public boolean holdsLaterGroups(Uuid topic) {
         return image.topic(image.sourceId(topic))
-                .map(source -> ConfigValues.of(image.config(ConfigResource.topic(source.name()))))
-                .orElse(ConfigValues.EMPTY)
-                .get(TopicSettings.SPLIT_WAIT_GROUPS)
-                .equals("all");
+                .map(source -> image.ownPolicy(source.name()).holdsLaterGroups())
+                .orElse(true);
     }
 
     private static int intConfig(Map<String, String> configs, ConfigKey<Integer> key) {

@@ -2,9 +2,7 @@ package io.millrace.broker.split;
 
 import io.millrace.broker.produce.ProduceHandler;
 import io.millrace.broker.split.RefusedBatches.FirstRecord;
-import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -158,9 +156,7 @@ final class CheckedProduce {
     }
 
     private boolean onlyCancels(RecordBatch batch, KeyLayout layout) {
-        boolean hasDelays = image.config(ConfigResource.topic(layout.topic().name()))
-                .containsKey(TopicSettings.DELIVERY_DELAY.name());
-        return hasDelays
+        return image.ownPolicy(layout.topic().name()).hadDelays()
                 && Cancellations.isSmall(batch)
                 && Cancellations.fill(batch, 0, runtime.node().codecs().reader());
     }

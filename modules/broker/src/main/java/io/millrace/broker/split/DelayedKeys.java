@@ -1,5 +1,6 @@
 package io.millrace.broker.split;
 
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Split;
@@ -48,8 +49,8 @@ final class DelayedKeys {
     /// Whether an open split may be sealed. Called at each tick.
     boolean areDelivered(Split split, Replica parent) {
         var settings = runtime.node().topicValues().apply(shard.image(), parent.topic());
-        long delayMs = settings.get(TopicSettings.DELIVERY_DELAY_MS).toMillis();
-        if (delayMs == 0 || !settings.get(TopicSettings.DELIVERY_DELAY).equals("on")) return true;
+        long delayMs = TopicPolicy.of(settings).defaultDelayMs();
+        if (delayMs == 0) return true;
         if (split.to() > count) onMovedKeys();
         count = Math.max(count, split.to());
         if (movedEnd < 0) movedEnd = parent.logEndOffset();

@@ -1,8 +1,6 @@
 package io.millrace.broker.split;
 
-import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Split;
 import io.millrace.wire.Partitioner;
@@ -26,10 +24,9 @@ record KeyLayout(
     static final int MISPLACED = 0;
 
     static KeyLayout of(ClusterImage image, Topic topic) {
-        var settings = image.config(ConfigResource.topic(topic.name()));
-        boolean isEnforced = Boolean.parseBoolean(settings.get(TopicSettings.ENFORCE_PARTITIONER.name()));
-        var declared = Partitioner.named(settings.get(TopicSettings.PARTITIONER.name()))
-                .orElse(isEnforced ? Partitioner.MURMUR2 : null);
+        var policy = image.ownPolicy(topic.name());
+        boolean isEnforced = policy.enforcesPartitioner();
+        var declared = policy.partitioner().flatMap(Partitioner::named).orElse(isEnforced ? Partitioner.MURMUR2 : null);
         var counts =
                 topic.splits().growths().reversed().stream().map(Split::from).toList();
         return new KeyLayout(topic, declared, isEnforced, counts, topic.splits().isGrowing());

@@ -1,8 +1,5 @@
 package io.millrace.broker.split;
 
-import io.millrace.config.ConfigValues;
-import io.millrace.config.TopicSettings;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
 import io.millrace.request.ApiHandler;
@@ -67,8 +64,7 @@ record MetadataGate(SplitRuntime runtime, ApiHandler<MetadataRequestData, Metada
         return topics.stream()
                 .flatMap(id -> image.topic(id).stream())
                 .anyMatch(topic -> !topic.splits().isEmpty()
-                        || ConfigValues.of(image.config(ConfigResource.topic(topic.name())))
-                                .get(TopicSettings.KEEP_ORDER));
+                        || image.ownPolicy(topic.name()).keepsOrder());
     }
 
     private Promise<List<Boolean>> whenApplied(Shard caller, long index) {

@@ -67,7 +67,7 @@ final class ExistingTopics {
     }
 
     boolean isCompacted(String topic) throws IOException, InterruptedException {
-        return Setting.valueIn(settings(topic), TopicSettings.CLEANUP_POLICY).contains("compact");
+        return Setting.policy(settings(topic)).isCompacted();
     }
 
     /// A partition that moves has more replicas for a while, so the setting counts, or else the lowest number.
@@ -157,10 +157,7 @@ final class ExistingTopics {
 
     /// The groups in `retention.consumers` of a topic.
     List<String> consumers(String topic) throws IOException, InterruptedException {
-        return has(topic)
-                ? TopicSettings.RETENTION_CONSUMERS.parse(
-                        Setting.valueIn(settings(topic), TopicSettings.RETENTION_CONSUMERS))
-                : List.of();
+        return has(topic) ? Setting.policy(settings(topic)).consumers() : List.of();
     }
 
     /// The groups among them that may be queues of other tenants.

@@ -7,13 +7,12 @@ import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.csv.CsvTable;
 import io.millrace.client.RequestSender;
 import io.millrace.client.config.Setting;
-import io.millrace.config.TopicSettings;
+import io.millrace.config.TopicPolicy;
 import io.millrace.json.Json;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a record of each row of some tables, with a JSON object as its value. Belongs to one thread.
@@ -45,8 +44,7 @@ final class CsvSource implements RecordSource {
     /// Fails if the topic is compacted: the broker would reject the row, and all other rows of its batch. A user
     /// who may not read the topic's settings gets only the broker's error.
     static void requireOptionalKeys(RequestSender kafka, String topic, CsvTable.Row withoutKey) throws Exception {
-        var settings = Setting.of(kafka, ConfigResource.Type.TOPIC, topic).orElse(List.of());
-        if (Setting.valueIn(settings, TopicSettings.CLEANUP_POLICY).contains("compact"))
+        if (Setting.policyOf(kafka, topic).filter(TopicPolicy::isCompacted).isPresent())
             throw CommandException.failed(
                     "line %d has no key, but topic %s is compacted, so every row needs a key"
                             .formatted(withoutKey.line(), topic),

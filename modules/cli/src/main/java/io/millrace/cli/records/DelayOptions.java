@@ -80,7 +80,7 @@ public final class DelayOptions {
                     .formatted(topic, TopicSettings.DELIVERY_DELAY.name()));
             return;
         }
-        if (Setting.valueIn(settings, TopicSettings.DELIVERY_DELAY).equals("on")) return;
+        if (Setting.policy(settings).allowsDelays()) return;
         throw CommandException.failed(
                 "topic " + topic + " does not delay records",
                 "millrace topic alter " + topic + " --config " + TopicSettings.DELIVERY_DELAY.name() + "=on");

@@ -5,6 +5,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.RequestSender;
 import io.millrace.client.topic.TopicDefaults;
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +36,7 @@ record PlannedTopic(String name, TopicDefaults defaults) {
     }
 
     void requireDelays() throws CommandException {
-        if (!"on".equals(defaults.settings().get(TopicSettings.DELIVERY_DELAY.name())))
+        if (!TopicPolicy.of(defaults.settings()::get).allowsDelays())
             throw unfit(
                     ExitCode.FAILED,
                     "does not delay records",

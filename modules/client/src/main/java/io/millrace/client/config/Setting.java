@@ -7,6 +7,8 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigSource;
+import io.millrace.config.TopicDefaults;
+import io.millrace.config.TopicPolicy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -51,6 +53,7 @@ public record Setting(
     /// The source of a group's own settings.
     public static final String GROUP = "group";
 
+    private static final String DEFAULT = "default";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int TOPICS_PER_REQUEST = 500;
 
@@ -58,6 +61,24 @@ public record Setting(
     public static Optional<List<Setting>> ofTopic(RequestSender kafka, String topic)
             throws IOException, InterruptedException {
         return of(kafka, ConfigResource.Type.TOPIC, topic);
+    }
+
+    /// What the settings of a topic mean; empty if the client may not see them.
+    public static Optional<TopicPolicy> policyOf(RequestSender kafka, String topic)
+            throws IOException, InterruptedException {
+        return ofTopic(kafka, topic).map(Setting::policy);
+    }
+
+    /// What these settings of a topic mean. A setting that is not in the list has its built-in default.
+    public static TopicPolicy policy(Collection<Setting> settings) {
+        var values = new TreeMap<String, String>();
+        for (var setting : settings) {
+            // a policy tells a setting that the topic lacks from one that is set to its default
+            boolean isUnset = setting.source.equals(DEFAULT)
+                    && TopicDefaults.of(setting.name).isEmpty();
+            if (setting.value != null && !isUnset) values.put(setting.name, setting.value);
+        }
+        return TopicPolicy.of(values::get);
     }
 
     /// The settings of many topics, by topic. Topics that do not exist, or whose settings the client may not see,
@@ -188,7 +209,7 @@ public record Setting(
                     case NODE -> "broker";
                     case CLUSTER -> "cluster";
                     case STARTUP -> "static";
-                    case DEFAULT -> "default";
+                    case DEFAULT -> DEFAULT;
                     case CLIENT_METRICS -> "client-metrics";
                     case GROUP -> GROUP;
                 })

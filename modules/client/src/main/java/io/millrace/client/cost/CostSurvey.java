@@ -155,9 +155,9 @@ public final class CostSurvey {
     private void countDelayedRecords() throws InterruptedException {
         for (var topic : purgedOfDelayed) addDelayedRecords(topic, true);
         for (var topic : deletedTopics) {
-            var delay = Setting.valueIn(topics.settings(topic), TopicSettings.DELIVERY_DELAY);
-            if (delay.equals("on") || (deletedTopics.size() <= MAX_TOPICS_WITHOUT_DELAY && !topics.isView(topic)))
-                addDelayedRecords(topic, delay.equals("on"));
+            boolean hasDelays = Setting.policy(topics.settings(topic)).allowsDelays();
+            if (hasDelays || (deletedTopics.size() <= MAX_TOPICS_WITHOUT_DELAY && !topics.isView(topic)))
+                addDelayedRecords(topic, hasDelays);
         }
     }
 

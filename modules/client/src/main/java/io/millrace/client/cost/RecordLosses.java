@@ -132,8 +132,7 @@ final class RecordLosses {
     private void addRecords(String topic, Tally lost, Cutoff cutoff) {
         boolean areDead = topics.hasDeadLetters(topic);
         var all = topics.sum(topic, each -> countBetween(each, 0, Effect.END));
-        boolean hasDelays = Setting.valueIn(topics.settings(topic), TopicSettings.DELIVERY_DELAY)
-                .equals("on");
+        boolean hasDelays = Setting.policy(topics.settings(topic)).allowsDelays();
         var qualifier = hasDelays ? "up to " : qualifier(topic, cutoff);
         var number = (lost.isComplete() ? all : lost)
                 .describe(qualifier + lost.known() + " of ", areDead ? "dead letter" : "record");
@@ -226,7 +225,7 @@ final class RecordLosses {
     /// Records are counted by their offsets, and views and compacted topics have gaps.
     private String qualifier(String topic, Cutoff cutoff) {
         if (cutoff instanceof Cutoff.BeyondSize) return "about ";
-        boolean hasGaps = topics.isView(topic) || topics.rules(topic).hasPolicy("compact");
+        boolean hasGaps = topics.isView(topic) || topics.rules(topic).policy().isCompacted();
         return hasGaps || cutoff instanceof Cutoff.Compacted ? "up to " : "";
     }
 

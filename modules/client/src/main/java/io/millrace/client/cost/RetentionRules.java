@@ -1,6 +1,7 @@
 package io.millrace.client.cost;
 
 import io.millrace.config.ConfigKey;
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,15 +55,15 @@ record RetentionRules(Function<String, Optional<String>> values) {
     /// topic that was only compacted: its keys were meant to stay.
     boolean isEndangeredBy(Cutoff cutoff) {
         return switch (cutoff) {
-            case Cutoff.OlderThan(long ageMs) -> ageMs < MIN_SAFE_MS || !hasPolicy("delete");
-            case Cutoff.BeyondSize(long bytes) -> bytes < MIN_SAFE_BYTES || !hasPolicy("delete");
+            case Cutoff.OlderThan(long ageMs) -> ageMs < MIN_SAFE_MS || !policy().deletesByRetention();
+            case Cutoff.BeyondSize(long bytes) -> bytes < MIN_SAFE_BYTES || !policy().deletesByRetention();
             case Cutoff.Before _, Cutoff.Expired _, Cutoff.Consumed _, Cutoff.OnlyInStore _, Cutoff.Compacted _ ->
                 false;
         };
     }
 
-    boolean hasPolicy(String policy) {
-        return list(TopicSettings.CLEANUP_POLICY).contains(policy);
+    TopicPolicy policy() {
+        return TopicPolicy.of(name -> values.apply(name).orElse(null));
     }
 
     boolean isTiered() {
@@ -70,15 +71,15 @@ record RetentionRules(Function<String, Optional<String>> values) {
     }
 
     private long ageMs() {
-        return hasPolicy("delete") ? limit(TopicSettings.RETENTION) : UNLIMITED;
+        return policy().deletesByRetention() ? limit(TopicSettings.RETENTION) : UNLIMITED;
     }
 
     private long sizeBytes() {
-        return hasPolicy("delete") ? limit(TopicSettings.RETENTION_BYTES) : UNLIMITED;
+        return policy().deletesByRetention() ? limit(TopicSettings.RETENTION_BYTES) : UNLIMITED;
     }
 
     private long compactionLagMs() {
-        return hasPolicy("compact") ? limit(TopicSettings.MIN_COMPACTION_LAG) : UNLIMITED;
+        return policy().isCompacted() ? limit(TopicSettings.MIN_COMPACTION_LAG) : UNLIMITED;
     }
 
     /// With 0, only the records expire that ask for it.

@@ -23,7 +23,7 @@ public final class QueueRetention {
     static boolean keepsFinishedJobs(String queue, ResourceConfig topic) {
         return topic.name().equals(queue)
                 && topic.consumers().isEmpty()
-                && "on".equals(topic.text(TopicSettings.DELIVERY_DELAY))
+                && topic.policy().allowsDelays()
                 && topic.ownNames().containsAll(settings(queue, true).keySet());
     }
 
@@ -37,15 +37,15 @@ public final class QueueRetention {
     /// @param topic        has the records of the queue
     /// @param isOfFirstUse whether the first use of its name has created it
     static List<String> warnings(String queue, ResourceConfig topic, boolean isOfFirstUse) {
-        var policy = Objects.requireNonNullElse(topic.text(TopicSettings.CLEANUP_POLICY), "delete");
+        var policy = topic.policy();
         var bytes = topic.number(TopicSettings.RETENTION_BYTES);
         boolean isLimited = !Objects.equals(topic.number(TopicSettings.RETENTION), QueueSettings.UNLIMITED)
                 || (bytes != null && bytes >= 0);
         var warnings = new ArrayList<String>();
-        if (policy.contains("compact"))
+        if (policy.isCompacted())
             warnings.add("the compaction of topic %s deletes an unfinished job if a later job has the same key"
                     .formatted(topic.name()));
-        if (policy.contains("delete") && isLimited)
+        if (policy.deletesByRetention() && isLimited)
             warnings.add("the retention of topic %s also deletes records that the queue has not finished; %s"
                     .formatted(topic.name(), advice(queue, topic, isOfFirstUse)));
         if (warnings.isEmpty() && keepsFinishedJobs(queue, topic)) warnings.add(growthWarning(queue));

@@ -10,7 +10,7 @@ import io.millrace.client.plan.PermissionCheck;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.ConfigKey;
-import io.millrace.config.TopicSettings;
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.ViewSettings;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
@@ -105,11 +105,12 @@ record ResourceConfig(ConfigResource.Type kind, String name, Map<String, Setting
 
     /// The groups in `retention.consumers` of a topic.
     List<String> consumers() {
-        return Arrays.stream(Objects.requireNonNullElse(text(TopicSettings.RETENTION_CONSUMERS), "")
-                        .split(",", -1))
-                .map(String::strip)
-                .filter(group -> !group.isEmpty())
-                .toList();
+        return policy().consumers();
+    }
+
+    /// What the settings of a topic mean.
+    TopicPolicy policy() {
+        return Setting.policy(settings.values());
     }
 
     /// The topic that has the records: the source of a view, or else this topic.

@@ -10,7 +10,7 @@ import io.millrace.client.config.Setting;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
-import io.millrace.config.TopicSettings;
+import io.millrace.config.TopicPolicy;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.access.Operation;
 import io.millrace.wire.PrivateTag;
@@ -51,11 +51,11 @@ public record AddPartitions(String topic, int from, int to, boolean keepsOrder, 
     }
 
     private static boolean keepsOrder(Map<String, String> settings) {
-        return Boolean.parseBoolean(settings.get(TopicSettings.KEEP_ORDER.name()));
+        return TopicPolicy.of(settings::get).keepsOrder();
     }
 
     private static boolean isCompacted(Map<String, String> settings) {
-        return settings.getOrDefault(TopicSettings.CLEANUP_POLICY.name(), "").contains("compact");
+        return TopicPolicy.of(settings::get).isCompacted();
     }
 
     @Override

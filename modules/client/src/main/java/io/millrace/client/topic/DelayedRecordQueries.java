@@ -5,7 +5,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Subject;
 import io.millrace.client.config.Setting;
-import io.millrace.config.TopicSettings;
+import io.millrace.config.TopicPolicy;
 import io.millrace.model.access.Operation;
 import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.delay.DelayedAnswer.Counted;
@@ -46,8 +46,7 @@ public final class DelayedRecordQueries {
 
     /// Whether the topic takes delayed records; false if the user may not see its settings.
     public boolean hasDelays(String topic) throws IOException, InterruptedException {
-        return Setting.valueIn(Setting.ofTopic(kafka, topic).orElse(List.of()), TopicSettings.DELIVERY_DELAY)
-                .equals("on");
+        return Setting.policyOf(kafka, topic).filter(TopicPolicy::allowsDelays).isPresent();
     }
 
     /// How many records wait, and when the first is due.

@@ -10,7 +10,6 @@ import io.millrace.client.config.Setting;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
-import io.millrace.config.TopicSettings;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.List;
@@ -52,7 +51,7 @@ public record DeleteRecords(String topic, Map<Integer, Long> before) implements 
             throw conflict(
                     topic + " is a view: its records are in " + view.get().source(), "delete them there");
         requireOwnRecords(kafka, topic);
-        if (Setting.valueIn(settings, TopicSettings.CLEANUP_POLICY).equals("compact"))
+        if (Setting.policy(settings).isOnlyCompacted())
             throw conflict(
                     "the records of %s cannot be deleted: its cleanup.policy is compact, without delete"
                             .formatted(topic),

@@ -1,9 +1,7 @@
 package io.millrace.client.topic;
 
 import io.millrace.client.FieldNames;
-import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Splits;
 import io.millrace.wire.Partitioner;
@@ -28,9 +26,8 @@ public record TopicKeys(int partitions, @Nullable Partitioner declared, Splits s
 
     /// The same inside a node.
     public static TopicKeys of(ClusterImage image, Topic topic) {
-        var declared = image.config(ConfigResource.topic(topic.name())).get(TopicSettings.PARTITIONER.name());
-        return new TopicKeys(
-                topic.partitions().size(), Partitioner.named(declared).orElse(null), topic.splits());
+        var declared = image.ownPolicy(topic.name()).partitioner().flatMap(Partitioner::named);
+        return new TopicKeys(topic.partitions().size(), declared.orElse(null), topic.splits());
     }
 
     /// The partitioner of Millrace's own producers.

@@ -6,6 +6,7 @@ import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.config.Owners;
+import io.millrace.config.TopicPolicy;
 import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.PartitionState;
@@ -408,9 +409,9 @@ public final class SchemaStore {
         var id = decided.topic();
         if (id == null) return createTopic();
         var image = node.image();
-        String policy =
-                image.config(ConfigResource.Kind.TOPIC, SchemaTopic.NAME).getOrDefault("cleanup.policy", "");
-        if (!policy.equals("compact"))
+        // only the topic's own policy counts, because a default can change
+        var own = image.config(ConfigResource.Kind.TOPIC, SchemaTopic.NAME);
+        if (!TopicPolicy.of(own::get).isOnlyCompacted())
             return new Refused(
                     RegistryError.STORE_FAILED,
                     "The topic _schemas would lose schemas: its setting cleanup.policy must be 'compact'.");

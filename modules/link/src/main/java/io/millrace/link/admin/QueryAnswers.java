@@ -1,6 +1,5 @@
 package io.millrace.link.admin;
 
-import io.millrace.config.TopicSettings;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.duty.LinkDuties;
 import io.millrace.link.mirror.ShardMirrors;
@@ -10,7 +9,6 @@ import io.millrace.link.query.ReplicaReport;
 import io.millrace.link.sync.GroupGate;
 import io.millrace.metadata.command.LinkCommand;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Export;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirrorPartition;
@@ -61,8 +59,7 @@ public record QueryAnswers(
     private Promise<LinkReport> describeSource(Uuid link) {
         return cluster.latestImage().map(image -> {
             var delaying = image.topics().stream()
-                    .filter(topic -> image.config(ConfigResource.topic(topic.name()))
-                            .containsKey(TopicSettings.DELIVERY_DELAY.name()))
+                    .filter(topic -> image.ownPolicy(topic.name()).hadDelays())
                     .map(Topic::id)
                     .sorted()
                     .toList();

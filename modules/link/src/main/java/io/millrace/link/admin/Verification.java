@@ -1,6 +1,6 @@
 package io.millrace.link.admin;
 
-import io.millrace.config.TopicSettings;
+import io.millrace.config.TopicPolicy;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
@@ -42,9 +42,7 @@ final class Verification {
         this.source = source;
         this.mirror = mirror;
         this.here = PartitionAddress.of(mirror.topic(), partition);
-        this.isCompacted = cluster.topicValues(mirror.name())
-                .get(TopicSettings.CLEANUP_POLICY)
-                .contains("compact");
+        this.isCompacted = TopicPolicy.of(cluster.topicValues(mirror.name())).isCompacted();
     }
 
     Task<LinkAnswer> step(long offset) {

@@ -3,6 +3,7 @@ package io.millrace.link.sync;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigSource;
 import io.millrace.config.SettingRegistry;
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
 import io.millrace.config.ViewSettings;
 import io.millrace.link.connection.SourceText;
@@ -109,7 +110,12 @@ public record CopiedSettings(String problem, SortedMap<String, String> followed,
     }
 
     public boolean isCompacted() {
-        return text(TopicSettings.CLEANUP_POLICY).contains("compact");
+        return policy().isCompacted();
+    }
+
+    /// What the copied settings mean. They include the cleanup policy that the source's topic inherits.
+    TopicPolicy policy() {
+        return TopicPolicy.of(followed::get);
     }
 
     public boolean isView() {
@@ -122,7 +128,7 @@ public record CopiedSettings(String problem, SortedMap<String, String> followed,
     }
 
     boolean hasDelays() {
-        return followed.containsKey(TopicSettings.DELIVERY_DELAY.name());
+        return policy().hadDelays();
     }
 
     /// The same without the settings that a cluster at this level does not take yet.

@@ -1,6 +1,5 @@
 package io.millrace.link.sync;
 
-import io.millrace.config.TopicSettings;
 import io.millrace.link.cluster.LinkQueries;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.SourceCluster;
@@ -111,6 +110,6 @@ final class ExportSync {
     }
 
     private static boolean isQueue(TopicPlan.CopiedTopic topic) {
-        return !topic.settings().text(TopicSettings.RETENTION_CONSUMERS).isEmpty();
+        return !topic.settings().policy().consumers().isEmpty();
     }
 }

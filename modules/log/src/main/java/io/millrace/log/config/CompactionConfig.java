@@ -1,6 +1,7 @@
 package io.millrace.log.config;
 
 import io.millrace.config.ConfigValues;
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
 
 /// Whether and when a log is compacted: only the last record of every key is kept.
@@ -26,7 +27,7 @@ public record CompactionConfig(
     /// @param values the settings of the topic
     static CompactionConfig from(ConfigValues values) {
         return new CompactionConfig(
-                values.get(TopicSettings.CLEANUP_POLICY).contains("compact"),
+                TopicPolicy.of(values).isCompacted(),
                 values.get(TopicSettings.MIN_CLEANABLE_RATIO),
                 values.get(TopicSettings.MIN_COMPACTION_LAG).toMillis(),
                 values.get(TopicSettings.MAX_COMPACTION_LAG).toMillis(),

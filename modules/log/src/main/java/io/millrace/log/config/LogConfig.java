@@ -2,6 +2,7 @@ package io.millrace.log.config;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ServerSettings;
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
 import io.millrace.logdir.Durability;
 import java.util.Objects;
@@ -56,7 +57,7 @@ public record LogConfig(
                 Math.toIntExact(values.get(TopicSettings.SEGMENT_INDEX_BYTES)),
                 values.get(TopicSettings.RETENTION_BYTES),
                 values.get(TopicSettings.RETENTION).toMillis(),
-                values.get(TopicSettings.CLEANUP_POLICY).contains("delete"),
+                TopicPolicy.of(values).deletesByRetention(),
                 values.get(TopicSettings.FILE_DELETE_DELAY).toMillis(),
                 flushMessages == 1 ? Long.MAX_VALUE : flushMessages,
                 values.get(TopicSettings.FLUSH_TIME).toMillis(),

@@ -3,9 +3,7 @@ package io.millrace.metadata.balance;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.CoordinatorSettings;
 import io.millrace.config.ServerSettings;
-import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.placement.NodeSettings;
@@ -51,7 +49,7 @@ public record ReplicationDefaults(int topics, int offsets, int transactions, int
 
     /// Not positive if the topic has the default.
     private static int ownFactor(ClusterImage image, Topic topic) {
-        return ConfigValues.of(image.config(ConfigResource.topic(topic.name()))).get(TopicSettings.REPLICATION_FACTOR);
+        return image.ownPolicy(topic.name()).chosenReplicationFactor();
     }
 
     private int defaultFactor(String topic) {

@@ -1,10 +1,7 @@
 package io.millrace.metadata.command;
 
-import io.millrace.config.ConfigValues;
-import io.millrace.config.TopicSettings;
 import io.millrace.metadata.command.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.model.Split;
@@ -166,9 +163,7 @@ public sealed interface TopicCommand extends ControllerCommand {
 
         /// Whether the request or the topic asks for a growth in key order.
         public boolean keepsOrder(ClusterImage image) {
-            return asksForOrder
-                    || ConfigValues.of(image.config(ConfigResource.topic(topic)))
-                            .get(TopicSettings.KEEP_ORDER);
+            return asksForOrder || image.ownPolicy(topic).keepsOrder();
         }
     }
 

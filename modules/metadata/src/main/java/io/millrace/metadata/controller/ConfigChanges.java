@@ -153,7 +153,6 @@ final class ConfigChanges {
                         if (error.isEmpty() && resource.kind() == Kind.TOPIC)
                             error = MirrorSettings.checkChange(
                                             image, resource.name(), changedNames(image.config(resource), all))
-                                    .or(() -> SplitRules.validateSettings(image, resource.name(), all))
                                     .or(() -> ReplicationFactorChange.admit(image, resource.name(), all, budget));
                         if (error.isEmpty()) addChanges(resource, image.config(resource), all, records);
                     }
@@ -228,7 +227,9 @@ final class ConfigChanges {
         if (named.contains(durability.name())) {
             if (!named.contains(flushMessages)) settings.remove(flushMessages, "1");
         } else if ("1".equals(image.config(topic).get(flushMessages)) && !"1".equals(settings.get(flushMessages))) {
-            var remaining = ConfigSchema.serverConfig(image, schema.server()).topicValues(settings);
+            var remaining = ConfigSchema.serverConfig(image, schema.server())
+                    .topicDefaults()
+                    .overriddenBy(settings);
             if (!remaining.get(durability).equals("fsync")) settings.put(durability.name(), "fsync");
         }
     }
@@ -331,9 +332,12 @@ final class ConfigChanges {
                         "The configuration value cannot be added because it exceeds the maximum value size of "
                                 + MAX_VALUE_LENGTH + " bytes."));
         }
-        var error = schema.validate(resource, after, changed);
-        if (error.isPresent() || resource.kind() != Kind.TOPIC || !TieringSettingRules.applyTo(changed)) return error;
-        return new TieringSettingRules(image, schema.server()).validate(resource.name(), after, changed);
+        var rules = new TopicSettingRules(image, schema.server());
+        return schema.validate(resource, after, changed).or(() -> switch (resource.kind()) {
+            case TOPIC -> rules.validateTopic(resource.name(), before, after, changed);
+            case BROKER -> rules.validateDefaults(resource, before, after, changed);
+            case GROUP, CLIENT_METRICS -> Optional.empty();
+        });
     }
 
     /// The settings that are new, different or removed.

@@ -51,8 +51,14 @@ public interface ConfigSchema {
     ///
     /// @param startup see [#server]
     static LayeredServerConfig serverConfig(ClusterImage image, ConfigValues startup) {
-        var ofCluster = new TreeMap<>(image.config(ConfigResource.ALL_BROKERS));
-        ofCluster.entrySet().removeIf(setting -> !SettingRegistry.isValid(setting.getKey(), setting.getValue()));
+        var ofCluster = withoutInvalid(image.config(ConfigResource.ALL_BROKERS));
         return new LayeredServerConfig(Map.of(), ofCluster, startup.texts(), DerivedDefaults.HostResources.SMALLEST);
+    }
+
+    /// Server settings without the values that an earlier release has stored and this release cannot use.
+    static Map<String, String> withoutInvalid(Map<String, String> settings) {
+        var valid = new TreeMap<>(settings);
+        valid.entrySet().removeIf(setting -> !SettingRegistry.isValid(setting.getKey(), setting.getValue()));
+        return valid;
     }
 }

@@ -1,14 +1,11 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.config.ConfigValues;
-import io.millrace.config.TopicSettings;
 import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.command.TopicCommand.AddDeadLetterSources;
 import io.millrace.metadata.command.TopicCommand.CreateTopics;
 import io.millrace.metadata.command.TopicCommand.ReportScannedDeadLetters;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.DeadLetterSources;
 import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
@@ -40,8 +37,7 @@ final class DeadLetterSourceRules {
     }
 
     private static ControllerResult add(ClusterImage image, Topic topic, List<DeadLetterSource> sources) {
-        var settings = ConfigValues.of(image.config(ConfigResource.topic(topic.name())));
-        if (!settings.get(TopicSettings.DEAD_LETTER_QUEUE))
+        if (!image.ownPolicy(topic.name()).takesDeadLetters())
             return refused(Errors.POLICY_VIOLATION, "topic %s is not a dead-letter topic".formatted(topic.name()));
         var before = image.provenance().deadLetterSources(topic.id());
         var after = before.with(sources, image);

@@ -8,7 +8,6 @@ import io.millrace.config.SettingRegistry;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ConfigResource.Kind;
-import io.millrace.metadata.image.TopicNameRules;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -63,11 +62,8 @@ public final class KafkaConfigSchema implements ConfigSchema {
             if (error.isPresent()) return error;
         }
         return switch (resource.kind()) {
-            case TOPIC ->
-                validateCompactionLag(settings, changed)
-                        .or(() -> validateConsumers(resource.name(), settings, changed));
             case GROUP -> validateGroup(settings, changed);
-            case BROKER, CLIENT_METRICS -> Optional.empty();
+            case TOPIC, BROKER, CLIENT_METRICS -> Optional.empty();
         };
     }
 
@@ -143,44 +139,6 @@ public final class KafkaConfigSchema implements ConfigSchema {
                             + " are: [%s].")
                     .formatted(assignor, STREAMS_ASSIGNOR));
         return problem.map(message -> new ConfigError(Errors.INVALID_CONFIG, message));
-    }
-
-    private static Optional<ConfigError> validateCompactionLag(Map<String, String> settings, Set<String> changed) {
-        if (!changed.contains(TopicSettings.MIN_COMPACTION_LAG.name())
-                && !changed.contains(TopicSettings.MAX_COMPACTION_LAG.name())) return Optional.empty();
-        var values = ConfigValues.of(settings);
-        var min = values.get(TopicSettings.MIN_COMPACTION_LAG);
-        var max = values.get(TopicSettings.MAX_COMPACTION_LAG);
-        if (min.compareTo(max) <= 0) return Optional.empty();
-        return Optional.of(new ConfigError(
-                Errors.INVALID_CONFIG,
-                "conflict topic config setting %s (%s) > %s (%s)"
-                        .formatted(
-                                TopicSettings.MIN_COMPACTION_LAG.name(),
-                                min.toMillis(),
-                                TopicSettings.MAX_COMPACTION_LAG.name(),
-                                max.toMillis())));
-    }
-
-    /// Refuses `retention.consumers` for compacted and internal topics: they keep records that were consumed.
-    private Optional<ConfigError> validateConsumers(String topic, Map<String, String> settings, Set<String> changed) {
-        var consumers = TopicSettings.RETENTION_CONSUMERS;
-        var policy = TopicSettings.CLEANUP_POLICY;
-        if (!changed.contains(consumers.name()) && !changed.contains(policy.name())) return Optional.empty();
-        var values = ConfigValues.of(settings);
-        if (values.get(consumers).isEmpty()) return Optional.empty();
-        var policies =
-                values.isSet(policy.name()) ? values.get(policy) : server.get(policy.withName("log.cleanup.policy"));
-        if (TopicNameRules.isInternal(topic)) return refusedConsumers("An internal topic");
-        return policies.contains("compact")
-                ? refusedConsumers("A topic with cleanup.policy=compact")
-                : Optional.empty();
-    }
-
-    private static Optional<ConfigError> refusedConsumers(String topic) {
-        return Optional.of(new ConfigError(
-                Errors.INVALID_CONFIG,
-                "%s cannot have %s.".formatted(topic, TopicSettings.RETENTION_CONSUMERS.name())));
     }
 
     @Override

@@ -1,13 +1,11 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.config.ConfigValues;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.command.LinkCommand.AdvanceRewind;
 import io.millrace.metadata.command.LinkCommand.Creation;
 import io.millrace.metadata.command.LinkCommand.ResumeLink;
 import io.millrace.metadata.command.LinkCommand.ReversedTopic;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.DeadLetterSources;
 import io.millrace.metadata.image.Link;
@@ -55,9 +53,7 @@ final class RewindRules {
             if (topic == null || topic.isInternal() || image.links().isReadOnly(topic.id())) continue;
             records.add(new MirrorSet(topic.id(), new Mirror(link.id(), reversed.origin(), MirrorState.REVERSING, "")));
             // the new source has deleted the jobs that its workers have finished meanwhile
-            boolean isQueue = !ConfigValues.of(image.config(ConfigResource.topic(topic.name())))
-                    .get(TopicSettings.RETENTION_CONSUMERS)
-                    .isEmpty();
+            boolean isQueue = !image.ownPolicy(topic.name()).consumers().isEmpty();
             for (int index = 0; index < topic.partitions().size(); index++) {
                 var fork = index < reversed.forks().size()
                         ? reversed.forks().get(index)

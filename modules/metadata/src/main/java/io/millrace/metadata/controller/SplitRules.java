@@ -1,6 +1,6 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.config.ConfigValues;
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.command.TopicCommand;
@@ -13,7 +13,6 @@ import io.millrace.metadata.image.MetadataRecord.SplitChanged;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Split;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -24,9 +23,11 @@ record SplitRules(ConfigSchema schema) {
     Optional<ConfigError> validate(ClusterImage image, Topic topic, int count) {
         if (!image.level().includes(ClusterLevel.SPLITS))
             return Optional.of(ConfigChanges.needsUpgrade(TopicSettings.KEEP_ORDER.name()));
-        var settings = ConfigSchema.serverConfig(image, schema.server())
-                .topicValues(image.config(ConfigResource.topic(topic.name())));
-        if (settings.get(TopicSettings.CLEANUP_POLICY).contains("compact"))
+        var settings = TopicPolicy.inherit(
+                ConfigSchema.serverConfig(image, schema.server()).topicDefaults(),
+                image.config(ConfigResource.topic(topic.name())),
+                !topic.splits().isEmpty());
+        if (TopicPolicy.of(settings).isCompacted())
             return Optional.of(
                     new ConfigError(
                             Errors.POLICY_VIOLATION,
@@ -43,29 +44,12 @@ record SplitRules(ConfigSchema schema) {
 
     /// Why a topic cannot grow without splits; empty if it can.
     static Optional<ConfigError> validatePlain(ClusterImage image, Topic topic) {
-        if (!ConfigValues.of(image.config(ConfigResource.topic(topic.name()))).get(TopicSettings.ENFORCE_PARTITIONER))
-            return Optional.empty();
+        if (!image.ownPolicy(topic.name()).enforcesPartitioner()) return Optional.empty();
         return Optional.of(new ConfigError(
                 Errors.POLICY_VIOLATION,
                 topic.name()
                         + " would refuse the records of producers that have not noticed the growth. Use --keep-order, or set"
                         + " partitioner.enforce=false until they have."));
-    }
-
-    /// Refuses to turn on the compaction of a topic with splits.
-    static Optional<ConfigError> validateSettings(ClusterImage image, String topic, Map<String, String> after) {
-        var policy = TopicSettings.CLEANUP_POLICY.name();
-        if (!after.getOrDefault(policy, "").contains("compact")
-                || image.config(ConfigResource.topic(topic))
-                        .getOrDefault(policy, "")
-                        .contains("compact")) return Optional.empty();
-        return image.topic(topic)
-                .filter(grown -> !grown.splits().isEmpty())
-                .map(_ -> new ConfigError(
-                        Errors.POLICY_VIOLATION,
-                        topic
-                                + " has grown in key order: compaction would keep the old value of a moved key in its old partition."
-                                + " Copy the records to a new compacted topic instead."));
     }
 
     /// Adds the splits of a topic that grows to `count` partitions.

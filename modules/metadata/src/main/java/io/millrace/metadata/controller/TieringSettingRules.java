@@ -4,6 +4,7 @@ import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.LayeredServerConfig;
 import io.millrace.config.ObjectStoreSettings;
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
@@ -40,7 +41,7 @@ final class TieringSettingRules {
     /// @param after   all settings that the topic would have
     /// @param changed the names of those that are new, different or removed; their values are valid
     Optional<ConfigSchema.ConfigError> validate(String topic, Map<String, String> after, Set<String> changed) {
-        var values = server.topicValues(after);
+        var values = server.topicDefaults().overriddenBy(after);
         boolean isSwitched = changed.contains(ENABLE);
         if (!values.get(TopicSettings.REMOTE_STORAGE))
             return isSwitched
@@ -50,7 +51,7 @@ final class TieringSettingRules {
         var refusal = isSwitched && after.containsKey(ENABLE)
                 ? validateEnabling(topic)
                 : Optional.<ConfigSchema.ConfigError>empty();
-        if (refusal.isPresent() || !values.get(TopicSettings.CLEANUP_POLICY).contains("delete")) return refusal;
+        if (refusal.isPresent() || !TopicPolicy.of(values).deletesByRetention()) return refusal;
         return validateLocalRetention(TopicSettings.LOCAL_RETENTION_MS, TopicSettings.RETENTION, after, changed)
                 .or(() -> validateLocalRetention(
                         TopicSettings.LOCAL_RETENTION_BYTES, TopicSettings.RETENTION_BYTES, after, changed));
@@ -86,7 +87,7 @@ final class TieringSettingRules {
             ConfigKey<Long> localKey, ConfigKey<?> totalKey, Map<String, String> after, Set<String> changed) {
         if (Stream.of(ENABLE, localKey.name(), totalKey.name()).noneMatch(changed::contains)) return Optional.empty();
         long local = ConfigValues.of(after).get(localKey);
-        var totalText = server.topicValues(after).text(totalKey.name());
+        var totalText = server.topicDefaults().overriddenBy(after).text(totalKey.name());
         long total = Long.parseLong(totalText == null ? totalKey.defaultText() : totalText.trim());
         if (local == AS_TOTAL || total < 0 || (local >= 0 && local <= total)) return Optional.empty();
         return invalid("%s (%s) must not be more than %s (%d), which counts the records on the disks too."

@@ -1,5 +1,7 @@
 package io.millrace.metadata.image;
 
+import io.millrace.config.OwnTopicPolicy;
+import io.millrace.config.TopicPolicy;
 import io.millrace.model.PartitionId;
 import io.millrace.model.PersistentTreeMap;
 import io.millrace.model.owner.OwnedObject;
@@ -310,7 +312,18 @@ public final class ClusterImage {
         return nodes().stream().filter(node -> node.roles().isBroker()).toList();
     }
 
-    /// The settings of a resource itself, as text by name; without inherited values and defaults.
+    /// What the settings of a topic mean, as far as no default of a node has a part in that.
+    public OwnTopicPolicy ownPolicy(String topic) {
+        return OwnTopicPolicy.ofOwn(config(ConfigResource.topic(topic)));
+    }
+
+    /// Whether there is a topic of this name that has grown in key order.
+    public boolean hasSplits(String topic) {
+        return topic(topic).filter(found -> !found.splits().isEmpty()).isPresent();
+    }
+
+    /// The settings of a resource itself, as text by name; without inherited values and defaults. Those of a topic
+    /// are for code that stores or copies them; other code asks [#ownPolicy] or a [TopicPolicy].
     public Map<String, String> config(ConfigResource resource) {
         return configs.getOrDefault(resource, Map.of());
     }

@@ -1,6 +1,5 @@
 package io.millrace.metadata.image;
 
-import io.millrace.config.TopicSettings;
 import io.millrace.model.PartitionId;
 import io.millrace.model.link.MirrorState;
 import java.util.Comparator;
@@ -40,7 +39,7 @@ public record MirroredTopic(Topic topic, Mirror mirror) {
 
     /// Whether delayed records may wait for this topic.
     public boolean hasDelays(ClusterImage image) {
-        return image.config(ConfigResource.topic(name())).containsKey(TopicSettings.DELIVERY_DELAY.name());
+        return image.ownPolicy(name()).hadDelays();
     }
 
     /// Whether all leaders have ended the copy.

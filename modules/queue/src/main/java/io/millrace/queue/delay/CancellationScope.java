@@ -1,8 +1,6 @@
 package io.millrace.queue.delay;
 
-import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
@@ -27,11 +25,12 @@ import java.util.stream.IntStream;
 record CancellationScope(Topic topic, int partition, boolean isByKey) {
 
     static CancellationScope of(ClusterImage image, Topic topic, int partition) {
-        var declared = image.config(ConfigResource.topic(topic.name())).get(TopicSettings.PARTITIONER.name());
+
         return new CancellationScope(
                 topic,
                 partition,
-                Partitioner.named(declared).isPresent() || !topic.splits().isEmpty());
+                image.ownPolicy(topic.name()).partitioner().isPresent()
+                        || !topic.splits().isEmpty());
     }
 
     /// The cancellations among these records, by each other partition in which they apply.

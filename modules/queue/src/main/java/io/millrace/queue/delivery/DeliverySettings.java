@@ -5,6 +5,7 @@ import io.millrace.config.ConfigValues;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.ShareGroupSettings;
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.delivery.DeliveryLimits;
 import io.millrace.coordinator.delivery.DeliveryOrder;
@@ -40,17 +41,15 @@ record DeliverySettings(
         var own = ConfigValues.of(image.config(ConfigResource.group(group)));
         var server = configs.serverValues(image);
         var ofTopic = configs.topicValues(image, topic);
-        var awaited = ofTopic.get(TopicSettings.RETENTION_CONSUMERS);
-        boolean isAwaited = awaited.contains(group) || awaited.contains(TopicSettings.ALL_CONSUMERS);
+        var policy = TopicPolicy.of(ofTopic);
         boolean isOfFirstUse = image.topic(topic)
                 .filter(found -> FirstUse.hasCreated(found.id()))
                 .isPresent();
         // the workers of a queue may start before it is created
         boolean isQueue = isOfFirstUse && group.equals(topic);
-        boolean beginsWithFirst = isAwaited || (isQueue && !own.isSet(GroupSettings.SHARE_OFFSET_RESET.name()));
-        boolean holdsDelayed = ofTopic.isSet(TopicSettings.DELIVERY_DELAY.name())
-                ? isOfFirstUse && ofTopic.get(TopicSettings.DELIVERY_DELAY).equals("on")
-                : isQueue;
+        boolean beginsWithFirst =
+                policy.waitsFor(group) || (isQueue && !own.isSet(GroupSettings.SHARE_OFFSET_RESET.name()));
+        boolean holdsDelayed = policy.hadDelays() ? isOfFirstUse && policy.allowsDelays() : isQueue;
         boolean byKey = own.get(GroupSettings.SHARE_ORDER).equals("key");
         return new DeliverySettings(
                 limits(own, server, group),

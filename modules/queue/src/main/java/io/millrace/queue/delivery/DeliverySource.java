@@ -1,6 +1,5 @@
 package io.millrace.queue.delivery;
 
-import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.delivery.InFlightRecords;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.TopicView;
@@ -132,21 +131,12 @@ final class DeliverySource {
     private boolean isConsumedElsewhere() {
         var image = shard().image();
         return image.links().isReadOnly(partition.topicId())
-                && !context()
-                        .configs()
-                        .topicValues(image, partition.topic())
-                        .get(TopicSettings.RETENTION_CONSUMERS)
-                        .isEmpty();
+                && !image.ownPolicy(partition.topic()).consumers().isEmpty();
     }
 
     /// Whether many offsets may have no record for the group.
     boolean hasGaps() {
-        return view != null
-                || context()
-                        .configs()
-                        .topicValues(shard().image(), partition.topic())
-                        .get(TopicSettings.DELIVERY_DELAY)
-                        .equals("on");
+        return view != null || shard().image().ownPolicy(partition.topic()).allowsDelays();
     }
 
     /// Whether there may be a record for the group from `offset` on.

@@ -42,9 +42,8 @@ record ConsumedTopic(
     static List<ConsumedTopic> find(ClusterImage image, int nodeId) {
         var found = new ArrayList<ConsumedTopic>();
         for (var resource : image.configuredResources()) {
-            var text = image.config(resource).get(TopicSettings.RETENTION_CONSUMERS.name());
-            if (text == null || resource.kind() != ConfigResource.Kind.TOPIC) continue;
-            var consumers = TopicSettings.RETENTION_CONSUMERS.parse(text);
+            if (resource.kind() != ConfigResource.Kind.TOPIC) continue;
+            var consumers = image.ownPolicy(resource.name()).consumers();
             if (consumers.isEmpty()) continue;
             image.topic(resource.name())
                     .map(topic -> of(topic, image.viewsOf(topic.id()), consumers, nodeId))

@@ -1,6 +1,7 @@
 package io.millrace.queue.retention;
 
 import io.millrace.config.DeadLetterSettings;
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
@@ -33,7 +34,7 @@ public record TopicUseHandler(EffectiveConfig configs) {
                 .orElse(null);
         if (topic == null) return TopicUse.MISSING;
         var settings = configs.topicValues(image, topic.name());
-        var consumers = settings.get(TopicSettings.RETENTION_CONSUMERS);
+        var consumers = TopicPolicy.of(settings).consumers();
         boolean isAwaited = consumers.contains(group);
         return new TopicUse(
                 isAwaited,

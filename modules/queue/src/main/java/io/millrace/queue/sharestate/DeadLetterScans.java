@@ -2,7 +2,6 @@ package io.millrace.queue.sharestate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.config.TopicSettings;
 import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.command.TopicCommand.ReportScannedDeadLetters;
 import io.millrace.metadata.image.ClusterImage;
@@ -161,8 +160,8 @@ public final class DeadLetterScans {
     }
 
     private static boolean isDeadLetterTopic(ClusterImage image, ConfigResource topic) {
-        var setting = image.config(topic).get(TopicSettings.DEAD_LETTER_QUEUE.name());
-        return setting != null && TopicSettings.DEAD_LETTER_QUEUE.parse(setting);
+        return topic.kind() == ConfigResource.Kind.TOPIC
+                && image.ownPolicy(topic.name()).takesDeadLetters();
     }
 
     private void report(Partition partition, Set<String> claimed) {

@@ -110,7 +110,7 @@ public final class DeadLetterTopics {
     private boolean isAdoptable(ClusterImage image, String group, String topic) {
         var server = configs.serverValues(image);
         return topic.equals(DeadLetterSettings.defaultTopic(group, server))
-                && !image.config(ConfigResource.topic(topic)).containsKey(TopicSettings.DEAD_LETTER_QUEUE.name())
+                && !image.ownPolicy(topic).hasDecidedOnDeadLetters()
                 && server.get(DeadLetterSettings.AUTO_CREATE)
                 && AccessSettings.rules(server) == null;
     }
@@ -135,9 +135,7 @@ public final class DeadLetterTopics {
 
     /// Whether a topic deletes records as soon as they are archived.
     boolean deletesConsumedRecords(ClusterImage image, String topic) {
-        return !configs.topicValues(image, topic)
-                .get(TopicSettings.RETENTION_CONSUMERS)
-                .isEmpty();
+        return !image.ownPolicy(topic).consumers().isEmpty();
     }
 
     /// The largest batch that the topic accepts from clients, and that its readers expect.
@@ -192,8 +190,7 @@ public final class DeadLetterTopics {
         settings.add(new ConfigEntry(
                 TopicSettings.MAX_MESSAGE_BYTES.name(),
                 Long.toString(Math.min(Integer.MAX_VALUE, maxBytes + MAX_HEADER_BYTES))));
-        int replicas = ConfigValues.of(image.config(ConfigResource.topic(source.name())))
-                .get(TopicSettings.REPLICATION_FACTOR);
+        int replicas = image.ownPolicy(source.name()).chosenReplicationFactor();
         var topic = new NewTopic(name, newIds.get(), -1, replicas > 0 ? replicas : -1, List.of(), settings);
         var defaults = new CreationDefaults(
                 server.get(ServerSettings.NUM_PARTITIONS), server.get(ServerSettings.REPLICATION_FACTOR));

@@ -4,7 +4,7 @@ import static io.millrace.wire.operation.DeliveryCountsOperation.DELIVERY_COUNTS
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.GroupSettings;
-import io.millrace.config.TopicSettings;
+import io.millrace.config.OwnTopicPolicy;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.metadata.image.ConfigResource;
@@ -69,25 +69,19 @@ public record KeyOrderCheck(ShareStateStore states, DelayedQueries delayed, Func
     /// Why a topic cannot get these settings of its own now; empty if it can.
     public Promise<Optional<String>> checkSettings(Shard caller, String name, Map<String, String> settings) {
         var topic = caller.image().topic(name).orElse(null);
-        if (topic == null || !isShorter(settings, caller.image().config(ConfigResource.topic(name))))
+        if (topic == null || !isShorter(settings, caller.image().ownPolicy(name)))
             return Promise.completed(Optional.empty());
         return readers(caller, topic)
                 .flatMap(readers -> readers.isEmpty() ? Promise.completed(true) : hasNoDelayed(caller, topic))
                 .map(isSafe -> refusal(isSafe, "a shorter delay", "delayed"));
     }
 
-    private static boolean isShorter(Map<String, String> after, Map<String, String> before) {
+    private static boolean isShorter(Map<String, String> after, OwnTopicPolicy before) {
         try {
-            return delayMs(ConfigValues.of(after)) < delayMs(ConfigValues.of(before));
+            return OwnTopicPolicy.ofOwn(after).defaultDelayMs() < before.defaultDelayMs();
         } catch (IllegalArgumentException _) {
             return false; // the controller refuses an invalid value, and says why
         }
-    }
-
-    private static long delayMs(ConfigValues settings) {
-        return settings.get(TopicSettings.DELIVERY_DELAY).equals("on")
-                ? settings.get(TopicSettings.DELIVERY_DELAY_MS).toMillis()
-                : 0;
     }
 
     private static Optional<String> refusal(boolean isSafe, String change, String jobs) {

@@ -1,6 +1,7 @@
 package io.millrace.replica.config;
 
 import io.millrace.config.ConfigValues;
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
 import io.millrace.log.config.LogConfig;
 import java.util.List;
@@ -68,7 +69,8 @@ public record TopicConfig(
 
     public static TopicConfig from(ConfigValues values) {
         var codec = values.get(TopicSettings.COMPRESSION_TYPE);
-        boolean isCompacted = values.get(TopicSettings.CLEANUP_POLICY).contains("compact");
+        var policy = TopicPolicy.of(values);
+        boolean isCompacted = policy.isCompacted();
         var log = LogConfig.from(values);
         return new TopicConfig(
                 log,
@@ -81,14 +83,12 @@ public record TopicConfig(
                 isCompacted,
                 isCompacted || values.get(TopicSettings.RECORD_VALIDATION).equals("full"),
                 values.get(TopicSettings.MAX_DECOMPRESSED_BYTES),
-                values.get(TopicSettings.DELIVERY_DELAY).equals("on")
-                        ? values.get(TopicSettings.DELIVERY_DELAY_MS).toMillis()
-                        : NO_DELAYS,
-                values.isSet(TopicSettings.DELIVERY_DELAY.name()),
+                policy.allowsDelays() ? policy.defaultDelayMs() : NO_DELAYS,
+                policy.hadDelays(),
                 values.get(TopicSettings.DELIVERY_TTL).toMillis(),
                 SchemaValidation.valueOf(
                         values.get(TopicSettings.SCHEMA_VALIDATION).toUpperCase(Locale.ROOT)),
-                isCompacted ? List.of() : values.get(TopicSettings.RETENTION_CONSUMERS),
+                isCompacted ? List.of() : policy.consumers(),
                 TopicTiering.from(values, log));
     }
 

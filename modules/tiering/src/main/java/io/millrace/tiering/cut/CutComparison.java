@@ -1,9 +1,7 @@
 package io.millrace.tiering.cut;
 
-import io.millrace.config.TopicSettings;
 import io.millrace.log.producer.TransactionPosition;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.RemoteLogs;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
@@ -129,8 +127,7 @@ public final class CutComparison {
 
     private CommitSet.Change change(PartitionId id, TransactionPosition before, TransactionPosition after) {
         boolean hasDelays = image.topic(id.topicId())
-                .filter(topic -> image.config(ConfigResource.topic(topic.name()))
-                        .containsKey(TopicSettings.DELIVERY_DELAY.name()))
+                .filter(topic -> image.ownPolicy(topic.name()).hadDelays())
                 .isPresent();
         return new CommitSet.Change(before, after, hasDelays ? history.delayLogEnds() : Collections.emptySortedMap());
     }

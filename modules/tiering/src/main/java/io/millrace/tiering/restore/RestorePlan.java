@@ -1,9 +1,7 @@
 package io.millrace.tiering.restore;
 
-import io.millrace.config.ConfigValues;
-import io.millrace.config.TopicSettings;
+import io.millrace.config.TopicPolicy;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.Topic;
@@ -20,7 +18,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -145,11 +142,7 @@ public record RestorePlan(
 
     /// Within minutes, a compaction would replace all the objects that a second restore needs.
     private boolean isCompacted(PartitionId partition) {
-        var topic = ConfigResource.topic(
-                backup.image().topic(partition.topicId()).orElseThrow().name());
-        return ConfigValues.of(Objects.requireNonNullElse(backup.topicDefaults(), Map.of()))
-                .overriddenBy(backup.image().config(topic))
-                .get(TopicSettings.CLEANUP_POLICY)
-                .contains("compact");
+        var topic = backup.image().topic(partition.topicId()).orElseThrow();
+        return TopicPolicy.of(new TopicSource(backup, topic, null).values()).isCompacted();
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.tiering.restore;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ServerSettings;
+import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.command.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.command.TopicCommand;
@@ -67,15 +68,15 @@ record TopicSource(Backup backup, Topic topic, @Nullable Backup origin) {
     }
 
     boolean hasDelays() {
-        return backup.image()
-                .config(ConfigResource.topic(topic.name()))
-                .containsKey(TopicSettings.DELIVERY_DELAY.name());
+        return backup.image().ownPolicy(topic.name()).hadDelays();
     }
 
     /// The settings of the topic, with those that it has inherited.
     ConfigValues values() {
-        return ConfigValues.of(Objects.requireNonNullElse(backup.topicDefaults(), Map.of()))
-                .overriddenBy(backup.image().config(ConfigResource.topic(topic.name())));
+        return TopicPolicy.inherit(
+                ConfigValues.of(Objects.requireNonNullElse(backup.topicDefaults(), Map.of())),
+                backup.image().config(ConfigResource.topic(topic.name())),
+                !topic.splits().isEmpty());
     }
 
     Task<TopicPart> plan(StoreAccess access) {
@@ -93,11 +94,12 @@ record TopicSource(Backup backup, Topic topic, @Nullable Backup origin) {
     private SortedMap<String, String> settings(StoreAccess access) {
         var defaults = access.context().topicValues().apply(access.image(), "");
         var settings = new TreeMap<>(backup.image().config(ConfigResource.topic(topic.name())));
-        var earlier = backup.topicDefaults();
-        if (earlier != null)
+        var earlier = values();
+        if (backup.topicDefaults() != null)
             for (var key : RETENTION)
-                if (!ConfigValues.of(earlier).get(key).equals(defaults.get(key)))
-                    settings.putIfAbsent(key.name(), earlier.getOrDefault(key.name(), key.defaultText()));
+                if (!earlier.get(key).equals(defaults.get(key)))
+                    settings.putIfAbsent(
+                            key.name(), Objects.requireNonNullElse(earlier.text(key.name()), key.defaultText()));
         return settings;
     }
 

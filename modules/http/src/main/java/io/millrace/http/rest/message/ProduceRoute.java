@@ -9,15 +9,12 @@ import io.millrace.client.produce.NewMessage;
 import io.millrace.client.produce.RecognizedBatches;
 import io.millrace.client.produce.TopicProducer;
 import io.millrace.client.produce.TopicProducer.Outcome;
-import io.millrace.config.ConfigValues;
-import io.millrace.config.TopicSettings;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.http.rest.route.Route;
 import io.millrace.json.JsonOutput;
 import io.millrace.json.JsonText;
-import io.millrace.metadata.image.ConfigResource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -78,8 +75,7 @@ public final class ProduceRoute implements Route {
         if (idempotencyKey != null && acks != TopicProducer.ACKS_ALL)
             throw Problem.invalid("an %s needs acks=all".formatted(Problem.IDEMPOTENCY_KEY), "leave acks out");
         for (var part : withSchema) messages = part.encode(topic, messages, request, encoder);
-        var settings = ConfigValues.of(request.kafka().image().config(ConfigResource.topic(topic)));
-        if (settings.get(TopicSettings.DELIVERY_DELAY).equals("on")) messages = NewMessage.cancellingByKey(messages);
+        if (request.kafka().image().ownPolicy(topic).allowsDelays()) messages = NewMessage.cancellingByKey(messages);
         var outcomes =
                 write(request, new TopicProducer(request.kafka(), topic, acks, idempotencyKey, producers), messages);
         if (!parsed.isBatch()) return single(topic, parsed.keysJson().getFirst(), outcomes.getFirst());
