@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /// The input of one compaction: a snapshot of the log that its loop takes at the start, for use on file threads.
 ///
@@ -24,6 +25,9 @@ public record CleaningPlan(
         Map<Long, RetriableBatches> retriableBatches,
         Set<Long> epochStartOffsets,
         CopiedHorizons copiedHorizons) {
+
+    /// Limits the number of segments if `segment.ms` is short, as it often is to get records compacted soon.
+    private static final int SEGMENTS_PER_RETENTION = 100;
 
     /// The batches that a producer may retry.
     ///
@@ -45,25 +49,38 @@ public record CleaningPlan(
     }
 
     /// The segments that begin before `cleanedEnd`, in groups that become one segment each. A group does not
-    /// exceed the maximum segment size, and its offsets fit into the relative offsets of an index.
+    /// exceed the maximum segment size, its offsets fit into the relative offsets of an index, and its records are
+    /// of about the same age.
     public List<List<ClosedSegment>> groups(long cleanedEnd) {
         var groups = new ArrayList<List<ClosedSegment>>();
         var group = new ArrayList<ClosedSegment>();
         long sizeBytes = 0;
+
         for (var segment : segments) {
             if (segment.baseOffset() >= cleanedEnd) break;
-            boolean fits = sizeBytes + segment.sizeBytes() <= config.segmentBytes()
-                    && (group.isEmpty()
-                            || segment.endOffset() - group.getFirst().baseOffset() <= Integer.MAX_VALUE);
-            if (!group.isEmpty() && !fits) {
+            boolean fits = group.isEmpty()
+                    || (sizeBytes + segment.sizeBytes() <= config.segmentBytes()
+                            && segment.endOffset() - group.getFirst().baseOffset() <= Integer.MAX_VALUE
+                            && !delaysExpiry(
+                                    segment.lastAppendNs() - group.getFirst().firstAppendNs()));
+            if (!fits) {
                 groups.add(List.copyOf(group));
                 group.clear();
                 sizeBytes = 0;
             }
+
             group.add(segment);
             sizeBytes += segment.sizeBytes();
         }
         if (!group.isEmpty()) groups.add(List.copyOf(group));
         return groups;
+    }
+
+    /// Whether a segment with appends over this time would keep its oldest record for too long. A segment expires
+    /// as a whole, with its last append. So without a limit, each merge would renew the old records.
+    private boolean delaysExpiry(long spanNs) {
+        if (!config.deletesOldSegments() || config.retentionMs() < 0) return false;
+        long maxSpanMs = Math.max(config.segmentMs(), config.retentionMs() / SEGMENTS_PER_RETENTION);
+        return TimeUnit.NANOSECONDS.toMillis(spanNs) > maxSpanMs;
     }
 }
