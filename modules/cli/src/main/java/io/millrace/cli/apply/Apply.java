@@ -1,11 +1,10 @@
 package io.millrace.cli.apply;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.schema.RegistryConnection;
 import io.millrace.cli.schema.RegistryOptions;
 import io.millrace.client.FieldNames;
@@ -46,11 +45,6 @@ public final class Apply extends AdminCommand {
     private boolean prune;
 
     @Option(
-            names = "--allow-loss",
-            description = "Accept the losses that the plan lists; files with an owner need it in a script.")
-    private boolean allowsLoss;
-
-    @Option(
             names = "--take-from",
             paramLabel = "OWNER",
             description = "Take the declared objects over from this owner.")
@@ -60,7 +54,7 @@ public final class Apply extends AdminCommand {
     private final DryRun dryRun = new DryRun();
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Mixin
     private final RegistryOptions registry = new RegistryOptions();
@@ -105,27 +99,25 @@ public final class Apply extends AdminCommand {
         var steps = plan.descriptions();
         var costs = changes.costs();
         costs.lines().forEach(this::note);
-        boolean needsConsent = costs.hasLoss() && !allowsLoss && !dryRun.isSet();
         var deletions = steps.subList(planned.additions(), steps.size());
-        // the question before deletions covers the losses too
-        boolean asks = deletions.isEmpty() ? confirmation.asksPerson(context()) : confirmation.asks(context());
-        if (needsConsent && hasOwners && !asks)
-            throw CommandException.usage(
-                    "the files cause a loss; nothing was changed",
-                    "see the steps with --dry-run; if the loss is meant, add --allow-loss");
+        // the steps are printed as done, so a script is refused before them
+        if (!dryRun.isSet()) {
+            if (hasOwners) confirmation.refuseYesAlone(costs);
+            confirmation.refuseUnlessAsking(context(), costs);
+        }
         if (!json) steps.forEach(step -> out().println(dryRun.isSet() ? "would " + step : step));
         plan.warnings().forEach(warning -> noteWithCommand("warning: " + warning));
         if (!dryRun.isSet()) {
             if (json) deletions.forEach(this::note);
-            if (!deletions.isEmpty() || (needsConsent && asks))
-                confirmation.require(
-                        context(),
-                        deletions.isEmpty()
-                                ? "Apply this, with its losses?"
-                                : "Apply this, with %s of --prune? Deleted records are lost permanently."
-                                        .formatted(CountFormat.format(deletions.size(), "step")),
-                        steps,
-                        () -> planning.call().changes().plan().descriptions());
+            var question = deletions.isEmpty()
+                    ? "Apply this, with its losses?"
+                    : "Apply this, with %s of --prune? Deleted records are lost permanently."
+                            .formatted(CountFormat.format(deletions.size(), "step"));
+            // --prune also deletes users and permissions, so it always asks
+            if (deletions.isEmpty()) confirmation.requireConsent(context(), question, costs, changes::costs);
+            else confirmation.requireConfirmation(context(), question, costs, changes::costs);
+            confirmation.requireUnchanged(
+                    steps, () -> planning.call().changes().plan().descriptions());
             changes.run();
         }
         if (json)

@@ -27,8 +27,6 @@ public abstract class AdminCommand extends CliCommand {
     @Override
     public final int run() throws Exception {
         validate();
-        // a caller that wants JSON expects no question
-        if (json) setContext(context().inScript());
         try (var admin = connectionOptions.admin(context())) {
             openAdmin = admin;
             return execute();

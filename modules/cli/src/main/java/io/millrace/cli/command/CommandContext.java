@@ -8,14 +8,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Matcher;
 
 /// The environment in which a command runs: standard streams, environment variables, and whether the streams are
 /// terminals.
-///
-/// @param isTyped whether a person has typed the command at an interactive shell. A script may have a terminal too
 public record CommandContext(
         InputStream in,
         StandardOutput out,
@@ -23,8 +20,7 @@ public record CommandContext(
         Map<String, String> environment,
         String programName,
         boolean isInputTerminal,
-        boolean isOutputTerminal,
-        boolean isTyped) {
+        boolean isOutputTerminal) {
 
     private static final String PROGRAM = "millrace";
 
@@ -42,8 +38,7 @@ public record CommandContext(
                 System.getenv(),
                 System.getProperty("millrace.command", PROGRAM),
                 StandardStream.INPUT.isTerminal(),
-                StandardStream.OUTPUT.isTerminal(),
-                StandardStream.INPUT.isTerminal() && JobControl.isTypedCommand(Path.of("/proc")));
+                StandardStream.OUTPUT.isTerminal());
     }
 
     /// Uses the given streams, none of them a terminal, as in a script.
@@ -52,22 +47,17 @@ public record CommandContext(
     public static CommandContext of(
             InputStream in, OutputStream out, OutputStream err, Map<String, String> environment) {
         var errors = new PrintStream(err, true, StandardCharsets.UTF_8);
-        return new CommandContext(in, new StandardOutput(out), errors, environment, PROGRAM, false, false, false);
+        return new CommandContext(in, new StandardOutput(out), errors, environment, PROGRAM, false, false);
     }
 
     /// A copy in which the program is called `programName`, for example `bin/millrace`.
     public CommandContext withProgramName(String programName) {
-        return new CommandContext(in, out, err, environment, programName, isInputTerminal, isOutputTerminal, isTyped);
+        return new CommandContext(in, out, err, environment, programName, isInputTerminal, isOutputTerminal);
     }
 
-    /// A copy for a command that does not count as typed.
-    CommandContext inScript() {
-        return new CommandContext(in, out, err, environment, programName, isInputTerminal, isOutputTerminal, false);
-    }
-
-    /// A copy for a command that counts as typed on a terminal.
+    /// A copy whose streams count as a terminal.
     CommandContext onTerminal() {
-        return new CommandContext(in, out, err, environment, programName, true, true, true);
+        return new CommandContext(in, out, err, environment, programName, true, true);
     }
 
     /// Whether the user can be asked for confirmation: input and output are terminals.

@@ -23,16 +23,23 @@ public final class DryRun {
         return true;
     }
 
-    /// The same for a plan that may lose something: a person is asked before a loss.
-    public boolean run(AdminCommand command, Plan plan, Confirmation confirmation) throws Exception {
-        var costs = show(command, plan);
-        if (isSet) return false;
-        confirmation.askBeforeLoss(command.context(), costs);
+    /// The same for a plan that may lose something, which needs the user's consent.
+    public boolean run(AdminCommand command, Plan plan, LossConfirmation confirmation) throws Exception {
+        if (!confirm(command, plan, confirmation, LossConfirmation.ACCEPT_LOSS)) return false;
         plan.runChecked(command.kafka());
         return true;
     }
 
-    /// The same for a plan that cannot be undone. The user is asked only if the plan passes its check.
+    /// Checks the plan, gets consent to its losses, and returns whether to run it; in a dry run prints it.
+    public boolean confirm(AdminCommand command, Plan plan, LossConfirmation confirmation, String question)
+            throws Exception {
+        var costs = show(command, plan);
+        if (!isSet) confirmation.requireConsent(command, question, plan, costs);
+        return !isSet;
+    }
+
+    /// The same for a plan that loses no records, but cannot be undone. The user is asked only if the plan passes its
+    /// check.
     public boolean run(AdminCommand command, Plan plan, Confirmation confirmation, String question) throws Exception {
         if (!check(command, plan)) return false;
         confirmation.require(command.context(), question);

@@ -1,9 +1,9 @@
 package io.millrace.cli.config;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.query.ConfigTarget;
 import io.millrace.cli.query.MinInSyncReplicasWarning;
 import io.millrace.client.config.ChangeSettings;
@@ -40,7 +40,7 @@ final class ConfigSet extends AdminCommand {
     private final DryRun dryRun = new DryRun();
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Override
     public int execute() throws Exception {

@@ -1,9 +1,9 @@
 package io.millrace.cli.dlq;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.json.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -17,9 +17,9 @@ import picocli.CommandLine.Parameters;
         description = "Delete the dead letters of a topic: all, those that were sent back, or old ones.",
         footer = {
             "",
-            "Asks for confirmation; scripts use --yes. A partition is deleted up to the first record that has to stay.",
+            "Asks before a loss; scripts use --allow-loss. A partition is deleted up to the first record that has to stay.",
             "Examples: millrace dlq purge dlq.billing --redriven",
-            "          millrace dlq purge dlq.billing --older-than 30d --yes",
+            "          millrace dlq purge dlq.billing --older-than 30d --allow-loss",
             "JSON: {\"topic\",\"dryRun\",\"deleted\"}"
         })
 final class DlqPurge extends DlqCommand {
@@ -37,7 +37,7 @@ final class DlqPurge extends DlqCommand {
     private boolean isDryRun;
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     private long beforeMs = Long.MAX_VALUE;
 
@@ -52,12 +52,12 @@ final class DlqPurge extends DlqCommand {
         if (isDryRun)
             purge.plan().preview(kafka()).warnings().forEach(warning -> noteWithCommand("warning: " + warning));
         else purge.plan().check(kafka());
-        noteCosts(purge.plan());
+        var costs = noteCosts(purge.plan());
         long count = purge.count();
         if (count > 0 && !isDryRun) {
             var question = "Delete %s of %s? They are lost permanently."
                     .formatted(CountFormat.format(count, "dead letter"), topic);
-            confirmation.require(context(), question);
+            confirmation.requireConsent(this, question, purge.plan(), costs);
             purge.plan().runChecked(kafka());
         }
         if (json) print(Json.object("topic", topic, "dryRun", isDryRun, "deleted", count));

@@ -2,9 +2,9 @@ package io.millrace.cli.group;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.client.ClientException;
 import io.millrace.client.group.DeleteGroup;
 import io.millrace.client.group.GroupOffsets;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         description = "Delete groups that have no members, with their committed offsets.",
         footer = {
             "",
-            "Asks for confirmation; scripts use --yes. To restore the offsets: group reset-offsets GROUP --undo.",
+            "Asks before a loss; scripts use --allow-loss. To restore the offsets: group reset-offsets GROUP --undo.",
             "JSON: {\"deleted\":[]}"
         })
 final class GroupDelete extends AdminCommand {
@@ -32,7 +32,7 @@ final class GroupDelete extends AdminCommand {
     private List<String> names = new ArrayList<>();
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Mixin
     private final DryRun dryRun = new DryRun();
@@ -44,9 +44,8 @@ final class GroupDelete extends AdminCommand {
             dryRun.check(this, deletions);
             return ExitCode.OK;
         }
-        noteCosts(deletions);
-        confirmation.require(
-                context(), "Delete group %s with its committed offsets?".formatted(String.join(", ", names)));
+        var question = "Delete group %s with its committed offsets?".formatted(String.join(", ", names));
+        confirmation.requireConsent(this, question, deletions, noteCosts(deletions));
         // a missing permission refuses the whole command; a missing or busy group does not keep the other groups
         for (var name : names) PermissionCheck.require(kafka(), new DeleteGroup(name).permissions());
         var deleted = new ArrayList<String>();

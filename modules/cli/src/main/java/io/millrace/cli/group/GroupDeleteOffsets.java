@@ -1,8 +1,8 @@
 package io.millrace.cli.group;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.query.PartitionOption;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.group.GroupDescription;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         description = "Delete the committed offsets of a group in a topic that it has stopped reading.",
         footer = {
             "",
-            "Asks for confirmation; scripts use --yes. To restore the offsets: group reset-offsets GROUP --undo.",
+            "Asks before a loss; scripts use --allow-loss. To restore the offsets: group reset-offsets GROUP --undo.",
             "Refused while members of the group are subscribed to the topic; in a share group while it has members.",
             "JSON: {\"group\",\"kept\",\"deleted\":[{\"topic\",\"partition\",\"committed\"}]}"
         })
@@ -33,7 +33,7 @@ final class GroupDeleteOffsets extends SingleGroupCommand {
     private final PartitionOption selection = new PartitionOption();
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Mixin
     private final DryRun dryRun = new DryRun();
@@ -49,11 +49,10 @@ final class GroupDeleteOffsets extends SingleGroupCommand {
                     "see: millrace group describe " + group);
         }
         var plan = offsets.plan(deletions);
-        if (!dryRun.check(this, plan)) return;
         var deletedFrom = TopicQueries.formatPartitions(
                 deletions.stream().map(OffsetMove::partition).toList());
-        confirmation.require(
-                context(), "Delete the committed offsets of group %s in %s?".formatted(group, deletedFrom));
+        var question = "Delete the committed offsets of group %s in %s?".formatted(group, deletedFrom);
+        if (!dryRun.confirm(this, plan, confirmation, question)) return;
         var backup = OffsetBackups.saveThenRun(this, offsets, deletions, plan);
         if (json) {
             print(Json.object(

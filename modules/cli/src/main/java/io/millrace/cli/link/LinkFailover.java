@@ -1,7 +1,7 @@
 package io.millrace.cli.link;
 
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.client.link.LinkRequests;
 import io.millrace.model.link.LinkRequest;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
             "",
             "Aborts open transactions, and reports them and the records that may be missing.",
             "If the source works, link promote loses nothing.",
-            "Asks for confirmation; scripts use --yes.",
+            "Asks before a loss; scripts use --allow-loss.",
             LinkCommand.STATUS_JSON
         })
 final class LinkFailover extends NamedLinkCommand {
@@ -32,7 +32,7 @@ final class LinkFailover extends NamedLinkCommand {
     private boolean isDryRun;
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Override
     int execute(LinkRequests links) throws Exception {

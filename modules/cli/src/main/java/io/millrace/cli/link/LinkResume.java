@@ -1,9 +1,9 @@
 package io.millrace.cli.link;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.client.link.LinkDocuments;
 import io.millrace.client.link.LinkRequests;
 import io.millrace.model.link.LinkRequest;
@@ -33,7 +33,7 @@ final class LinkResume extends NamedLinkCommand {
     private boolean isDryRun;
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Override
     public void validate() throws CommandException {

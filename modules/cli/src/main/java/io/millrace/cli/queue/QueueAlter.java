@@ -1,9 +1,9 @@
 package io.millrace.cli.queue;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.client.RequestSender;
 import io.millrace.client.queue.QueueChanges;
 import io.millrace.client.queue.QueueQueries;
@@ -27,7 +27,7 @@ final class QueueAlter extends QueueCommand {
     private final DryRun dryRun = new DryRun();
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Mixin
     private final QueueOptions options = new QueueOptions();

@@ -1,9 +1,9 @@
 package io.millrace.cli.queue;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.command.MissingRights;
 import io.millrace.client.RequestSender;
 import io.millrace.client.queue.NewQueue;
@@ -33,7 +33,7 @@ final class QueueCreate extends QueueCommand {
     private final DryRun dryRun = new DryRun();
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Mixin
     private final QueueOptions options = new QueueOptions();
@@ -69,13 +69,12 @@ final class QueueCreate extends QueueCommand {
     @Override
     int execute(RequestSender kafka) throws Exception {
         var wanted = new NewQueue(name, topic, partitions, replicas, settings);
+        var plan = QueueCreation.plan(kafka, wanted);
         if (dryRun.isSet()) {
-            dryRun.run(this, QueueCreation.plan(kafka, wanted));
+            dryRun.run(this, plan);
             return ExitCode.OK;
         }
-        // only these options can take something from a topic that exists
-        if (wanted.replicas() != null || wanted.settings().ttlMs() != null)
-            confirmation.askBeforeLoss(context(), noteCosts(QueueCreation.plan(kafka, wanted)));
+        confirmation.requireConsent(this, LossConfirmation.ACCEPT_LOSS, plan, noteCosts(plan));
         var result = QueueCreation.create(kafka, wanted);
         var queue = new QueueQueries(kafka).describe(name);
         if (json) {

@@ -1,8 +1,8 @@
 package io.millrace.cli.queue;
 
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.command.MissingRights;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         description = "Delete a queue with its records and dead letters.",
         footer = {
             "",
-            "Asks for confirmation; scripts use --yes. Stop the workers first.",
+            "Asks before a loss; scripts use --allow-loss. Stop the workers first.",
             "A topic stays if it was not made for the queue, or keeps its records for other groups too.",
             "JSON: {\"name\",\"deleted\",\"deletedTopics\",\"keptTopics\"}"
         })
@@ -31,7 +31,7 @@ final class QueueDelete extends QueueCommand {
     private final DryRun dryRun = new DryRun();
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Option(names = "--if-exists", description = "Succeed when the queue does not exist.")
     private boolean ifExists;
@@ -47,12 +47,10 @@ final class QueueDelete extends QueueCommand {
             else note("nothing to delete");
             return ExitCode.OK;
         }
-        if (!dryRun.check(this, deletion.plan())) return ExitCode.OK;
-        confirmation.require(
-                context(),
-                question(deletion.deletedTopics()),
-                deletion.plan(),
-                () -> QueueDeletion.prepare(kafka, name).plan());
+        if (!dryRun.confirm(this, deletion.plan(), confirmation, question(deletion.deletedTopics())))
+            return ExitCode.OK;
+        confirmation.requireUnchanged(
+                deletion.plan(), () -> QueueDeletion.prepare(kafka, name).plan());
         deletion.plan().runChecked(kafka);
         if (json) {
             printJson(true, deletion.deletedTopics(), deletion.keptTopics());

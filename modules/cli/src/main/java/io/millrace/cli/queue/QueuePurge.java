@@ -1,9 +1,9 @@
 package io.millrace.cli.queue;
 
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.command.MissingRights;
 import io.millrace.client.FieldNames;
 import io.millrace.client.RequestSender;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
         description = "Drop all records that a queue has not finished, and its delayed records.",
         footer = {
             "",
-            "Asks for confirmation; scripts use --yes. Dead letters stay; see dlq purge.",
+            "Asks before a loss; scripts use --allow-loss. Dead letters stay; see dlq purge.",
             "In a topic that is not the queue's alone, the records are only skipped: stop the workers first.",
             "JSON: {\"name\",\"purged\",\"purgedDelayed\"}"
         })
@@ -28,18 +28,15 @@ final class QueuePurge extends QueueCommand {
     private final DryRun dryRun = new DryRun();
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Override
     int execute(RequestSender kafka) throws Exception {
         var purged = QueuePurging.prepare(kafka, name);
         var question = "Drop all records of queue %s? No worker will get them.".formatted(name);
-        if (!dryRun.check(this, purged.plan())) return ExitCode.OK;
-        confirmation.require(
-                context(),
-                question,
-                purged.plan(),
-                () -> QueuePurging.prepare(kafka, name).plan());
+        if (!dryRun.confirm(this, purged.plan(), confirmation, question)) return ExitCode.OK;
+        confirmation.requireUnchanged(
+                purged.plan(), () -> QueuePurging.prepare(kafka, name).plan());
         purged.plan().runChecked(kafka);
         if (json) {
             print(purged.toJson(FieldNames.CAMEL_CASE));

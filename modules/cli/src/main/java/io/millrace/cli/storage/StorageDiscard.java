@@ -2,9 +2,9 @@ package io.millrace.cli.storage;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ByteSizeFormat;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.command.ProgressNotes;
 import io.millrace.client.FieldNames;
 import io.millrace.client.storage.Discard;
@@ -22,13 +22,13 @@ import picocli.CommandLine.Option;
             "",
             "These are what a restore has left over, and what is newer than the cluster knows.",
             "Missing objects are uploaded again, as far as the disks have their records.",
-            "Asks for confirmation; scripts use --yes.",
+            "Asks before a loss; scripts use --allow-loss.",
             "JSON: {\"dryRun\",\"objects\",\"bytes\",\"missing\"}"
         })
 final class StorageDiscard extends AdminCommand {
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Option(names = "--missing", description = "Also give up the records of missing objects; consumers skip them.")
     private boolean includesMissing;
@@ -39,10 +39,10 @@ final class StorageDiscard extends AdminCommand {
     @Override
     public int execute() throws Exception {
         var discard = plan();
-        if (!dryRun)
-            confirmation.require(
-                    context(),
-                    "Discard %s? Their records are lost permanently.".formatted(describe(discard.planned())));
+        if (!dryRun) {
+            var question = "Discard %s? Their records are lost permanently.".formatted(describe(discard.planned()));
+            confirmation.requireConsent(context(), question, discard.costs(), () -> plan().costs());
+        }
         var total = dryRun ? discard.planned() : discard(discard);
         if (json) print(new StorageDocuments(FieldNames.CAMEL_CASE).discarded(total, dryRun));
         else out().println((dryRun ? "would discard " : "discarded ") + describe(total));

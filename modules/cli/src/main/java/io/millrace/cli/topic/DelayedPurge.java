@@ -1,8 +1,8 @@
 package io.millrace.cli.topic;
 
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.command.MissingRights;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.DelayedRecordQueries;
@@ -19,8 +19,8 @@ import picocli.CommandLine.Mixin;
         description = "Delete all delayed records that wait, with or without a key.",
         footer = {
             "",
-            "Asks for confirmation; scripts use --yes. Records that are in the topic already stay.",
-            "Example: millrace topic delayed purge reminders --yes",
+            "Asks before a loss; scripts use --allow-loss. Records that are in the topic already stay.",
+            "Example: millrace topic delayed purge reminders --allow-loss",
             "JSON: {\"name\",\"purged\"}"
         })
 final class DelayedPurge extends DelayedCommand {
@@ -28,13 +28,13 @@ final class DelayedPurge extends DelayedCommand {
     private final DryRun dryRun = new DryRun();
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Override
     void execute(DelayedRecordQueries queries, Uuid topicId) throws Exception {
         var step = new PurgeDelayedRecords(name, topicId);
-        if (!dryRun.check(this, Plan.of(step))) return;
-        confirmation.require(context(), "Delete all delayed records of %s? They are lost permanently.".formatted(name));
+        var question = "Delete all delayed records of %s? They are lost permanently.".formatted(name);
+        if (!dryRun.confirm(this, Plan.of(step), confirmation, question)) return;
         long purged = step.purge(kafka());
         if (json) print(Json.object("name", name, "purged", purged));
         else out().println("purged %s of %s".formatted(CountFormat.format(purged, "delayed record"), name));

@@ -1,10 +1,10 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.NodeRequests;
@@ -33,7 +33,7 @@ final class OfflinePartitions {
     /// Recovers only the partitions that the user has seen, although more may lose their leader meanwhile.
     ///
     /// @return the exit code
-    int recover(DryRun dryRun, Confirmation confirmation) throws Exception {
+    int recover(DryRun dryRun, LossConfirmation confirmation) throws Exception {
         var offline = TopicMetadata.partitions(TopicMetadata.all(command.kafka()));
         offline.values().removeIf(TopicMetadata::hasLeader);
         if (!offline.isEmpty()) {
@@ -41,7 +41,8 @@ final class OfflinePartitions {
             var plan = Plan.of(new RecoverPartitions(List.copyOf(offline.keySet())));
             var question =
                     "If the nodes under COMPLETE can be restarted, nothing is lost. Give up the records that only stopped nodes have?";
-            if (!dryRun.run(command, plan, confirmation, question)) return ExitCode.OK;
+            if (!dryRun.confirm(command, plan, confirmation, question)) return ExitCode.OK;
+            plan.runChecked(command.kafka());
         }
         if (command.json) printJson(offline.keySet());
         else if (offline.isEmpty()) command.out().println("every partition has a leader: there is nothing to recover");

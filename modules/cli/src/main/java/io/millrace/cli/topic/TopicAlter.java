@@ -2,10 +2,10 @@ package io.millrace.cli.topic;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.query.MinInSyncReplicasWarning;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.cluster.ReplicaMove;
@@ -88,7 +88,7 @@ final class TopicAlter extends AdminCommand {
     private final DryRun dryRun = new DryRun();
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Override
     public void validate() throws CommandException {

@@ -1,10 +1,10 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.command.ProgressNotes;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.activity.ClientList;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = "Delete topics with all their records and views.",
-        footer = {"", "Asks for confirmation; scripts use --yes.", "JSON: {\"deleted\":[]}"})
+        footer = {"", "Asks before a loss; scripts use --allow-loss.", "JSON: {\"deleted\":[]}"})
 final class TopicDelete extends AdminCommand {
 
     private static final int MAX_NAMED_PRODUCERS = 3;
@@ -42,7 +42,7 @@ final class TopicDelete extends AdminCommand {
     private List<String> names = new ArrayList<>();
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Option(names = "--if-exists", description = "Succeed when a topic does not exist.")
     private boolean ifExists;
@@ -68,8 +68,9 @@ final class TopicDelete extends AdminCommand {
         var deletion = TopicDeletion.of(existing, views);
         var question = question(topics, deletion.views().keySet());
         warnOfProducers(existing);
-        if (!dryRun.check(this, deletion.plan())) return ExitCode.OK;
-        confirmation.require(context(), question, idsOf(existing), () -> idsOf(existing));
+        var ids = topics.stream().map(MetadataResponseTopic::topicId).toList();
+        if (!dryRun.confirm(this, deletion.plan(), confirmation, question)) return ExitCode.OK;
+        confirmation.requireUnchanged(ids, () -> idsOf(existing));
         // with a history in an object store, the cluster first uploads the last records
         try (var _ = new ProgressNotes(this, () -> "waiting for the deletion")) {
             deletion.step().run(kafka(), warning -> note("warning: " + warning));

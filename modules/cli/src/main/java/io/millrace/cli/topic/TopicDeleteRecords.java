@@ -2,9 +2,9 @@ package io.millrace.cli.topic;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.command.MissingRights;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.PartitionOption;
@@ -37,9 +37,9 @@ import picocli.CommandLine.Parameters;
         description = "Delete the oldest records of a topic, up to an offset or a time.",
         footer = {
             "",
-            "Asks for confirmation; scripts use --yes. The record at PLACE is kept. Offsets are never reused.",
+            "Asks before a loss; scripts use --allow-loss. The record at PLACE is kept. Offsets are never reused.",
             "Examples: millrace topic delete-records orders --before latest",
-            "          millrace topic delete-records orders --before -7d --yes",
+            "          millrace topic delete-records orders --before -7d --allow-loss",
             "          millrace topic delete-records orders --before 1200 --partition 3",
             "FROM and TO: the earliest offset of a partition before and after.",
             "JSON: {\"name\",\"partitions\":[{\"partition\",\"from\",\"to\"}]}"
@@ -60,7 +60,7 @@ final class TopicDeleteRecords extends AdminCommand {
     private final PartitionOption selection = new PartitionOption();
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Mixin
     private final DryRun dryRun = new DryRun();
@@ -72,7 +72,8 @@ final class TopicDeleteRecords extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var chosen = TopicQueries.partitions(TopicQueries.describe(kafka(), name), selection.partitions());
+        var topic = TopicQueries.describe(kafka(), name);
+        var chosen = TopicQueries.partitions(topic, selection.partitions());
         var lookup = new PartitionOffsets(kafka());
         var from = lookup.find(chosen, OffsetLookup.EARLIEST);
         var to = targetOffsets(chosen, lookup);
@@ -81,8 +82,10 @@ final class TopicDeleteRecords extends AdminCommand {
         to.forEach((partition, offset) -> offsets.put(partition.partition(), offset));
         var plan = Plan.of(new DeleteRecords(name, offsets));
         if (dryRun.isSet()) DeleteRecords.requireDeletable(kafka(), name);
-        if (!dryRun.check(this, plan)) return ExitCode.OK;
-        if (!to.equals(from)) confirmation.require(context(), "Delete these records of %s?".formatted(name));
+        if (!dryRun.confirm(this, plan, confirmation, "Delete these records of %s?".formatted(name)))
+            return ExitCode.OK;
+        confirmation.requireUnchanged(
+                topic.topicId(), () -> TopicQueries.describe(kafka(), name).topicId());
         try {
             plan.runChecked(kafka());
         } catch (ClientException e) {

@@ -3,9 +3,9 @@ package io.millrace.cli.topic;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.ClientException;
@@ -64,7 +64,7 @@ final class TopicRecoverPartition extends AdminCommand {
     private boolean isAll;
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     /// A replica of the partition, as a candidate for leader.
     ///
@@ -112,11 +112,10 @@ final class TopicRecoverPartition extends AdminCommand {
         var replicas = replicas(state, sizes.byNode(id));
         if (!json) printReplicas(replicas);
         var plan = Plan.of(new RecoverPartitions(List.of(id)));
-        if (!dryRun.check(this, plan)) return ExitCode.OK;
+        if (!dryRun.confirm(this, plan, confirmation, confirmation(id, replicas))) return ExitCode.OK;
         if (ClusterFeatures.describe(kafka()).includes(ClusterFeatures.RECOVERY_LEVEL)
                 || replicas.stream().noneMatch(Replica::isUp)
                 || !ReplicaMove.among(kafka(), List.of(id)).isEmpty()) {
-            confirmation.require(context(), confirmation(id, replicas));
             plan.runChecked(kafka());
         } else {
             if (!sizes.isComplete()) throw CommandException.failed("a node does not report its replicas", "try again");
@@ -148,7 +147,6 @@ final class TopicRecoverPartition extends AdminCommand {
         var order = state.replicaNodes();
         var electionOrder = largestFirst(order, sizes);
         requireElectable(id, replicas, electionOrder.getFirst());
-        confirmation.require(context(), confirmation(id, replicas));
         setOrder(id, order, electionOrder);
         AutoCloseable originalOrder = () -> setOrder(id, electionOrder, order);
         try (originalOrder) {

@@ -1,9 +1,9 @@
 package io.millrace.cli.view;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.DeleteTopics;
 import io.millrace.json.Json;
@@ -16,14 +16,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = "Delete a view. The records stay in its source; committed offsets in the view are lost.",
-        footer = {"", "Asks for confirmation; scripts use --yes.", "JSON: {\"deleted\":[]}"})
+        footer = {"", "Asks before a loss; scripts use --allow-loss.", "JSON: {\"deleted\":[]}"})
 final class ViewDelete extends AdminCommand {
 
     @Parameters(paramLabel = "NAME", description = "Name of the view.")
     private String name = "";
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Mixin
     private final DryRun dryRun = new DryRun();
@@ -33,8 +33,8 @@ final class ViewDelete extends AdminCommand {
         var view = ViewDescribe.require(kafka(), name);
         var question = "Delete the view %s? The records stay in %s.".formatted(name, view.source());
         var plan = Plan.of(new DeleteTopics(List.of(name)));
-        if (!dryRun.check(this, plan)) return ExitCode.OK;
-        confirmation.require(context(), question, view, () -> ViewDescribe.require(kafka(), name));
+        if (!dryRun.confirm(this, plan, confirmation, question)) return ExitCode.OK;
+        confirmation.requireUnchanged(view, () -> ViewDescribe.require(kafka(), name));
         plan.runChecked(kafka());
         if (json) print(Json.object("deleted", List.of(name)));
         else out().println("deleted " + name);

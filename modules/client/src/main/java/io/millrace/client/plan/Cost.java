@@ -15,17 +15,26 @@ public record Cost(
 
     /// In the order of the output.
     public enum Kind {
+        /// A deletion cannot be undone now, although the cluster has an object store for that.
+        UNDO,
+        /// A link leaves records or offsets behind, or takes messages that are not meant for it.
+        UNCOPIED,
+        /// The schema registry loses its topic, or records of it.
+        SCHEMAS,
         RECORDS,
         DEAD_LETTERS,
         DELAYED_RECORDS,
         UNFINISHED_JOBS,
         UNREAD_RECORDS,
-        /// A setting puts the records at risk that are written or become old from now on.
+        /// A setting soon takes the records that are left, and those that are written from now on.
         FUTURE_RECORDS,
         OFFSETS,
-        REPLICAS,
-        /// `apply` prunes what another file of the same owner has declared.
+        /// `apply` prunes what another file of the same owner has declared. This is the last kind of loss.
         DECLARATION,
+        /// A disk quota stops producers at once.
+        WRITES,
+        /// A topic keeps its records on fewer nodes.
+        REPLICAS,
         /// A growth does not keep the order for a client, a group or delayed records.
         ORDER,
         /// A setting that says which records stay gets another value.
@@ -33,18 +42,23 @@ public record Cost(
         /// Any other setting gets another value.
         CHANGE,
         /// A client uses the subject now.
-        CLIENT
+        CLIENT;
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /// A loss whose size is unknown is a loss, too.
     public boolean isLoss() {
-        return kind != Kind.ORDER && kind != Kind.RETENTION && kind != Kind.CHANGE && kind != Kind.CLIENT;
+        return kind.compareTo(Kind.DECLARATION) <= 0;
     }
 
     /// Such as `loss: topic orders: 200 of 200 records are deleted`.
     public String line() {
         var label = switch (kind) {
             case ORDER -> "order";
+            case WRITES -> "stop";
             case CLIENT -> "in use";
             default -> isLoss() ? "loss" : "setting";
         };
@@ -53,7 +67,7 @@ public record Cost(
 
     Map<String, @Nullable Object> toJson(FieldNames names) {
         return names.object()
-                .put("kind", kind.name().toLowerCase(Locale.ROOT))
+                .put("kind", kind.label())
                 .put("loss", isLoss())
                 .put("subject", subject)
                 .put("count", count)

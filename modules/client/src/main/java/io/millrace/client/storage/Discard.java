@@ -2,6 +2,8 @@ package io.millrace.client.storage;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Cost;
+import io.millrace.client.plan.Costs;
 import io.millrace.model.storage.PartitionStorage;
 import io.millrace.model.storage.StorageAnswer.Discarded;
 import io.millrace.model.storage.StorageQuery;
@@ -56,6 +58,24 @@ public final class Discard {
 
     public Discarded planned() {
         return planned;
+    }
+
+    /// What [#run] loses.
+    public Costs costs() {
+        var costs = new ArrayList<Cost>();
+        if (planned.objects() > 0)
+            costs.add(new Cost(
+                    Cost.Kind.RECORDS,
+                    "object store",
+                    "%d objects will be deleted, with an unknown number of records".formatted(planned.objects()),
+                    null));
+        if (planned.missing() > 0)
+            costs.add(new Cost(
+                    Cost.Kind.RECORDS,
+                    "missing objects",
+                    "up to %d records will be given up".formatted(planned.missing()),
+                    planned.missing()));
+        return new Costs(costs);
     }
 
     public Discarded run(Consumer<Discarded> progress) throws IOException, InterruptedException {

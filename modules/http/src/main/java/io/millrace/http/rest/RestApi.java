@@ -124,30 +124,34 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("POST", "topics/{topic}/messages", ProduceRoute.PARAMETERS, produce);
         var readRoute = needingLeaders(new ReadRoute(newRecords, members, decoder));
         routes.add("GET", "topics/{topic}/messages", ReadRoute.PARAMETERS, readRoute);
-        routes.add("DELETE", "topics/{topic}/messages", Set.of("delayed", "dry_run"), TopicChangeRoutes::empty);
+        routes.add(
+                "DELETE",
+                "topics/{topic}/messages",
+                Set.of("delayed", "dry_run", DryRun.ALLOW_LOSS),
+                TopicChangeRoutes::empty);
         routes.add("GET", "topics/{topic}/search", SearchRoute.PARAMETERS, new SearchRoute(newRecords, decoder));
         routes.add("GET", "topics/{topic}/count", Set.of("offset"), CountRoute::handle);
         routes.add("GET", "topics/{topic}/consumers", none, TopicConsumersRoute::list);
         routes.add("GET", "topics/{topic}/delayed", none, DelayedRoutes::count);
-        routes.add("DELETE", "topics/{topic}/delayed", DryRun.PARAMETERS, DelayedRoutes::purge);
+        routes.add("DELETE", "topics/{topic}/delayed", DryRun.LOSS_PARAMETERS, DelayedRoutes::purge);
         routes.add("GET", "topics/{topic}/delayed/messages", DelayedRoutes.PARAMETERS, DelayedRoutes::list);
         routes.add("GET", "topics", TopicRoutes.LIST_PARAMETERS, TopicRoutes::list);
         routes.add("POST", "topics", DryRun.PARAMETERS, TopicChangeRoutes::create);
         routes.add("GET", "topics/{topic}", none, TopicRoutes::describe);
-        routes.add("PATCH", "topics/{topic}", DryRun.PARAMETERS, TopicChangeRoutes::change);
-        routes.add("DELETE", "topics/{topic}", DryRun.PARAMETERS, TopicChangeRoutes::delete);
+        routes.add("PATCH", "topics/{topic}", DryRun.LOSS_PARAMETERS, TopicChangeRoutes::change);
+        routes.add("DELETE", "topics/{topic}", DryRun.LOSS_PARAMETERS, TopicChangeRoutes::delete);
         routes.add("GET", "consumer-groups", ListPage.PARAMETERS, GroupRoutes::list);
         routes.add("GET", "consumer-groups/{group}", none, GroupRoutes::describe);
-        routes.add("DELETE", "consumer-groups/{group}", DryRun.PARAMETERS, GroupRoutes::delete);
+        routes.add("DELETE", "consumer-groups/{group}", DryRun.LOSS_PARAMETERS, GroupRoutes::delete);
         routes.add("DELETE", "consumer-groups/{group}/membership", Set.of("member_id"), members::leave);
         routes.add("GET", "consumer-groups/{group}/offsets", Set.of("topic", "max_ages"), GroupOffsetRoutes::list);
         routes.add("POST", "consumer-groups/{group}/offsets", none, GroupOffsetRoutes::commit);
         routes.add(
                 "DELETE",
                 "consumer-groups/{group}/offsets",
-                Set.of("topic", "partition", "dry_run"),
+                Set.of("topic", "partition", "dry_run", DryRun.ALLOW_LOSS),
                 GroupOffsetRoutes::delete);
-        routes.add("POST", "consumer-groups/{group}/offsets/reset", DryRun.PARAMETERS, OffsetReset::handle);
+        routes.add("POST", "consumer-groups/{group}/offsets/reset", DryRun.LOSS_PARAMETERS, OffsetReset::handle);
         var transact = needingLeaders(new TransactionRoute(codecs.encoder()));
         routes.add("POST", "consumer-groups/{group}/transactions", TransactionRoute.PARAMETERS, transact);
         var receive = needingLeaders(new ReceiveRoute(shares, decoder));
@@ -159,16 +163,16 @@ public final class RestApi implements HttpHandler, AutoCloseable {
                     none,
                     needingLeaders(new AcknowledgeRoute(shares, kind)));
         routes.add("GET", "queues", ListPage.PARAMETERS, QueueRoutes::list);
-        routes.add("POST", "queues", Set.of("dry_run"), QueueRoutes::create);
+        routes.add("POST", "queues", DryRun.LOSS_PARAMETERS, QueueRoutes::create);
         routes.add("GET", "queues/{queue}", none, QueueRoutes::describe);
-        routes.add("PATCH", "queues/{queue}", Set.of("dry_run"), QueueRoutes::change);
-        routes.add("DELETE", "queues/{queue}", Set.of("dry_run"), QueueRoutes::delete);
-        routes.add("POST", "queues/{queue}/purge", Set.of("dry_run"), QueueRoutes::purge);
+        routes.add("PATCH", "queues/{queue}", DryRun.LOSS_PARAMETERS, QueueRoutes::change);
+        routes.add("DELETE", "queues/{queue}", DryRun.LOSS_PARAMETERS, QueueRoutes::delete);
+        routes.add("POST", "queues/{queue}/purge", DryRun.LOSS_PARAMETERS, QueueRoutes::purge);
         routes.add("POST", "queues/{queue}/redrive", none, QueueRoutes::redrive);
         routes.add("GET", "dlq", none, DeadLetterRoutes::topics);
         routes.add("GET", "dlq/{topic}", DeadLetterRoutes.PARAMETERS, DeadLetterRoutes::list);
         routes.add("POST", "dlq/{topic}/redrive", none, RedriveRoute::handle);
-        routes.add("POST", "dlq/{topic}/purge", none, DeadLetterRoutes::purge);
+        routes.add("POST", "dlq/{topic}/purge", Set.of(DryRun.ALLOW_LOSS), DeadLetterRoutes::purge);
         routes.add("GET", "users", none, UserRoutes::list);
         routes.add("POST", "users", DryRun.PARAMETERS, UserRoutes::create);
         routes.add("PUT", "users/{user}", DryRun.PARAMETERS, UserRoutes::setPassword);
@@ -185,7 +189,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("PATCH", "nodes/{node}", DryRun.PARAMETERS, ClusterChangeRoutes::changeNode);
         routes.add("GET", "cluster", none, request -> ClusterRoutes.cluster(request, sessions.hasLogins()));
         routes.add("PATCH", "cluster", DryRun.PARAMETERS, ClusterChangeRoutes::changeCluster);
-        routes.add("POST", "partitions/recover", DryRun.PARAMETERS, PartitionRecoveryRoute::handle);
+        routes.add("POST", "partitions/recover", DryRun.LOSS_PARAMETERS, PartitionRecoveryRoute::handle);
         routes.add("GET", "quorum", none, QuorumRoute::describe);
         routes.add("GET", "moves", none, MovesRoute::list);
         routes.add("GET", "quotas", none, QuotaRoutes::list);
@@ -199,7 +203,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("POST", "storage/flush", none, BackupRoutes::flush);
         routes.add("POST", "storage/restore", none, BackupRoutes::restore);
         routes.add("POST", "storage/verify", none, StorageRoutes::verify);
-        routes.add("POST", "storage/discard", none, StorageRoutes::discard);
+        routes.add("POST", "storage/discard", Set.of(DryRun.ALLOW_LOSS), StorageRoutes::discard);
         LinkRoutes.addTo(routes);
         routes.add("GET", "metrics/history", Set.of("hours"), metrics::history);
         routes.add("GET", "metrics/topics", none, metrics::topics);

@@ -19,6 +19,8 @@ export class Problem extends Error {
     this.title = document.title || '';
     this.next = document.next || '';
     this.code = document.code || '';
+    this.costs = document.costs;
+    this.consent = document.consent;
     this.missingPermission = document.missing_permission || null;
   }
 }

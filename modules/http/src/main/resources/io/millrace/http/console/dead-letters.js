@@ -91,7 +91,7 @@ function purge(topic, next) {
     action: 'Purge',
     dangerous: true,
     content: field('Delete', select('which', [['redriven', 'those that were sent back'], ['all', 'all, of every group that uses this topic']])),
-    request: ({which}, mode) => send('POST', path`dlq/${topic}/purge`, {body: {...mode, redriven: which === 'redriven'}}),
+    request: ({which}, {allow_loss, ...mode}) => send('POST', path`dlq/${topic}/purge`, {query: {allow_loss}, body: {...mode, redriven: which === 'redriven'}}),
     describe: result => `${plural(result.deleted_messages, 'dead letter')} would be deleted permanently.`,
     done: result => `Deleted ${plural(result.deleted_messages, 'dead letter')}${result.more ? '. There are more' : ''}`,
     next,

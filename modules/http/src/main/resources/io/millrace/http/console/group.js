@@ -10,7 +10,7 @@ import {link} from './topics.js';
 import {queueLink, lossBadge, stallList} from './queues.js';
 import {stateBadge, total} from './groups.js';
 import {groupCharts} from './flow.js';
-import {openPlan} from './plan.js';
+import {openPlan, NO_LOSS} from './plan.js';
 
 export async function show(container, {parts, signal, fail}) {
   const name = parts[1];
@@ -138,8 +138,8 @@ function reset(group, offsets, members, next) {
       field('Topic', offsets.length ? select('topic', topicsOf(offsets)) : input('topic', {required: true})),
       field('Partition', numberInput('partition', {min: 0, placeholder: 'all'})), field('To', to), inputs,
     ],
-    request: ({topic, partition, ...values}, mode) => send('POST', path`consumer-groups/${group}/offsets/reset`,
-      {body: {...mode, topic, partition: partition ? Number(partition) : undefined, to: place(values.to, values[values.to])}}),
+    request: ({topic, partition, ...values}, {allow_loss = NO_LOSS, ...mode}) => send('POST', path`consumer-groups/${group}/offsets/reset`,
+      {query: {allow_loss}, body: {...mode, topic, partition: partition ? Number(partition) : undefined, to: place(values.to, values[values.to])}}),
     describe: describeMoves,
     done: ({moves}) => `Reset ${plural(moves.length, 'offset')}`,
     next,

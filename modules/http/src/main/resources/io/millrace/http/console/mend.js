@@ -28,7 +28,7 @@ const MENDS = {
     dangerous: true,
     title: ({topic, partition}) => `Recover ${topic ? `${topic}-${partition}` : 'all partitions without a leader'}?`,
     content: 'Messages that only stopped nodes have are lost, even if these nodes come back. If they can be started again, do that instead.',
-    run: ({topic, partition}) => send('POST', 'partitions/recover', {body: topic ? {topic, partition} : {all: true}}),
+    run: ({topic, partition}) => send('POST', 'partitions/recover', {query: {allow_loss: true}, body: topic ? {topic, partition} : {all: true}}),
     done: () => 'The partitions have leaders again',
   },
 };

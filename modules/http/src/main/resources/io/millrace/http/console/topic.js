@@ -5,7 +5,7 @@ import {get, send, path} from './api.js';
 import {why} from './why.js';
 import {Table, searchField, matches} from './table.js';
 import {bytes, count, duration} from './format.js';
-import {field, input, numberInput, checkbox, deletion} from './dialog.js';
+import {field, input, numberInput, checkbox, select, deletion} from './dialog.js';
 import {link} from './topics.js';
 import {showMessages} from './messages.js';
 import {groupName, stateBadge} from './groups.js';
@@ -188,9 +188,9 @@ async function showSettings(content, name, summary, {signal, fail}) {
     action: 'Add',
     content: [
       field('Partitions', numberInput('partitions', {min: partitions + 1, value: 2 * partitions, required: true}), 'Partitions cannot be removed.'),
-      checkbox('order', 'Keep every key in order'),
+      field('Order of keys', select('order', [['', 'choose, if the messages have keys'], ['true', 'keep every key in order'], ['false', 'give the order up']])),
     ],
-    request: (values, mode) => patch({num_partitions: Number(values.partitions), keep_order: 'order' in values}, mode),
+    request: (values, mode) => patch({num_partitions: Number(values.partitions), keep_order: values.order ? values.order === 'true' : null}, mode),
     next: refresh,
   });
   const empty = () => openPlan({
@@ -198,7 +198,7 @@ async function showSettings(content, name, summary, {signal, fail}) {
     action: 'Empty',
     dangerous: true,
     confirmWith: name,
-    content: [paragraph('Messages that arrive before you confirm are deleted too.'), checkbox('delayed', 'Also delete delayed messages that wait')],
+    content: [checkbox('delayed', 'Also delete delayed messages that wait')],
     request: (values, mode) => send('DELETE', path`topics/${name}/messages`, {query: {...mode, delayed: 'delayed' in values}}),
     done: `Emptied ${name}`,
     next: refresh,

@@ -1,6 +1,7 @@
 package io.millrace.http.rest.cluster;
 
 import io.millrace.client.cluster.RecoverPartitions;
+import io.millrace.client.plan.Consent;
 import io.millrace.client.plan.Plan;
 import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
@@ -42,6 +43,7 @@ public final class PartitionRecoveryRoute {
             return new RecoverPartitions(isAll ? null : List.of(new TopicPartition(topic, partition)));
         });
         if (request.flag("dry_run", false)) return DryRun.respond(request, Plan.of(step));
+        DryRun.confirm(request, Plan.of(step), Consent.NONE);
         var recovered = step.recover(kafka);
         var image = kafka.image();
         return RestResponse.json(200, out -> {

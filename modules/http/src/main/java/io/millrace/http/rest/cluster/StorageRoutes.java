@@ -1,9 +1,11 @@
 package io.millrace.http.rest.cluster;
 
 import io.millrace.client.FieldNames;
+import io.millrace.client.plan.Consent;
 import io.millrace.client.storage.Discard;
 import io.millrace.client.storage.StorageDocuments;
 import io.millrace.client.storage.StorageRequests;
+import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RestRequest;
@@ -41,6 +43,7 @@ public final class StorageRoutes {
             return new StorageQuery.Discard("", isDryRun, includesMissing);
         });
         var discard = Discard.plan(request.kafka(), query.includesMissing(), _ -> {});
+        if (!query.isDryRun()) DryRun.requireConsent(request, discard.costs(), Consent.NONE);
         var total = query.isDryRun() ? discard.planned() : discard.run(_ -> {});
         return RestResponse.ofTree(200, DOCUMENTS.discarded(total, query.isDryRun()));
     }

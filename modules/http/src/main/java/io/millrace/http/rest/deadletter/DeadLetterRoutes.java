@@ -5,10 +5,12 @@ import io.millrace.client.deadletter.DeadLetter;
 import io.millrace.client.deadletter.DeadLetterCount;
 import io.millrace.client.deadletter.DeadLetterScan;
 import io.millrace.client.deadletter.DeadLetterSelection;
+import io.millrace.client.plan.Consent;
 import io.millrace.client.read.ReadBudget;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.http.rest.message.MessageWriter;
+import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RequestTime;
@@ -123,8 +125,10 @@ public final class DeadLetterRoutes {
         var wanted = RequestJson.parse(request.body().array(), PURGE_EXAMPLE, Purge::read);
         var scan = scan(request);
         var purge = scan.purge(wanted.isRedrivenOnly(), wanted.beforeMs());
-        var costs = CostSurvey.of(request.kafka(), purge.plan());
-        if (!wanted.isPreview()) purge.plan().run(request.kafka());
+        var costs = wanted.isPreview()
+                ? CostSurvey.of(request.kafka(), purge.plan())
+                : DryRun.confirm(request, purge.plan(), Consent.NONE);
+        if (!wanted.isPreview()) purge.plan().runChecked(request.kafka());
         return RestResponse.json(
                         200,
                         out -> out.startObject()

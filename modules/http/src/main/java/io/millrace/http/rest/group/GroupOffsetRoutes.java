@@ -199,6 +199,7 @@ public final class GroupOffsetRoutes {
         var deleted = deletions.stream()
                 .map(move -> fields(move.partition(), move.from()).values())
                 .toList();
-        return DryRun.run(request, offsets.plan(deletions), _ -> RestResponse.ofTree(200, Map.of("deleted", deleted)));
+        return DryRun.runConfirmed(
+                request, offsets.plan(deletions), _ -> RestResponse.ofTree(200, Map.of("deleted", deleted)));
     }
 }

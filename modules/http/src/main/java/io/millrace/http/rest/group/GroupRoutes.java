@@ -101,7 +101,7 @@ public final class GroupRoutes {
     /// `DELETE consumer-groups/{group}`: deletes a group without members, with its offsets.
     public static RestResponse delete(RestRequest request) throws Problem, IOException, InterruptedException {
         var group = request.parameter("group");
-        return DryRun.run(
+        return DryRun.runConfirmed(
                 request, Plan.of(new DeleteGroup(group)), _ -> RestResponse.ofTree(200, Map.of("group_id", group)));
     }
 }

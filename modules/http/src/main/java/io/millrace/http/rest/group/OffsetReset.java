@@ -71,7 +71,7 @@ public final class OffsetReset {
         // a preview is also for a group that still has members, and for a user that may only look
         if (wanted.isPreview() && !request.flag("dry_run", false))
             return response.with(CostSurvey.of(kafka, offsets.plan(moves)));
-        return DryRun.run(request, offsets.plan(moves), _ -> response);
+        return DryRun.runConfirmed(request, offsets.plan(moves), _ -> response);
     }
 
     private static Wanted read(JsonFields<Problem> json) throws Problem {

@@ -1,5 +1,6 @@
 package io.millrace.http.rest.message;
 
+import io.millrace.client.plan.Consent;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.topic.DelayedRecordQueries;
@@ -74,6 +75,7 @@ public final class DelayedRoutes {
             TopicMetadata.require(request.kafka(), topic);
             return DryRun.respond(request, Plan.of(step));
         }
+        DryRun.confirm(request, Plan.of(step), Consent.TO_CHANGE);
         long purged = step.purge(request.kafka());
         return RestResponse.json(
                 200,

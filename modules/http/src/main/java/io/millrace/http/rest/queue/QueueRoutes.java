@@ -2,6 +2,7 @@ package io.millrace.http.rest.queue;
 
 import io.millrace.client.FieldNames;
 import io.millrace.client.cost.CostSurvey;
+import io.millrace.client.plan.Consent;
 import io.millrace.client.queue.GroupListing;
 import io.millrace.client.queue.QueueChanges;
 import io.millrace.client.queue.QueueCreation;
@@ -43,8 +44,9 @@ public final class QueueRoutes {
     /// `POST queues`: 201 for a new queue, 200 if it existed with these settings.
     public static RestResponse create(RestRequest request) throws Problem, IOException, InterruptedException {
         var wanted = QueueBodies.parseNew(request.body().array());
-        if (request.flag("dry_run", false))
-            return DryRun.run(request, QueueCreation.plan(request.kafka(), wanted), QueueRoutes::describe);
+        var plan = QueueCreation.plan(request.kafka(), wanted);
+        if (request.flag("dry_run", false)) return DryRun.respond(request, plan);
+        DryRun.requireConsent(request, CostSurvey.of(request.kafka(), plan), Consent.NONE);
         var result = QueueCreation.create(request.kafka(), wanted);
         return described(request, wanted.name(), result.isNew() ? 201 : 200, result.warnings())
                 .with("Location", RouteTable.PATH + "queues/" + wanted.name());
@@ -77,9 +79,10 @@ public final class QueueRoutes {
 
         var fields = FieldNames.SNAKE_CASE.object().put("name", name).put("dry_run", isPreview);
         fields.put("deleted_topics", deletion.deletedTopics()).put("kept_topics", deletion.keptTopics());
-        if (!isPreview) return DryRun.run(request, deletion.plan(), _ -> RestResponse.ofTree(200, fields.values()));
+        if (!isPreview)
+            return DryRun.runConfirmed(request, deletion.plan(), _ -> RestResponse.ofTree(200, fields.values()));
         var plan = deletion.plan().preview(request.kafka());
-        fields.values().putAll(plan.toJson(FieldNames.SNAKE_CASE, CostSurvey.of(request.kafka(), plan)));
+        fields.values().putAll(DryRun.toJson(plan, CostSurvey.of(request.kafka(), plan)));
         return RestResponse.ofTree(200, fields.values());
     }
 

@@ -1,10 +1,15 @@
 package io.millrace.http.rest.route;
 
 import io.millrace.client.Failure;
+import io.millrace.client.FieldNames;
 import io.millrace.client.Remedy;
 import io.millrace.client.Subject;
+import io.millrace.client.plan.Consent;
+import io.millrace.client.plan.Costs;
+import io.millrace.json.Json;
 import io.millrace.json.JsonOutput;
 import io.millrace.model.access.MissingRight;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
@@ -25,6 +30,9 @@ public final class Problem extends Exception {
     private final String title;
     private final transient Remedy remedy;
     private final String code;
+
+    /// Further fields of the document, as a tree of JSON.
+    private transient Map<String, Object> extensions = Map.of();
 
     private Problem(int status, String title, String detail, String next, String code) {
         this(status, title, detail, new Remedy.Advice(next), code);
@@ -48,6 +56,21 @@ public final class Problem extends Exception {
     /// The request itself is wrong: status 400.
     public static Problem invalid(String detail, String next) {
         return of(400, "invalid request", detail, next);
+    }
+
+    /// A change would lose more than the request consents to: status 409, with the costs.
+    static Problem withoutConsent(Costs costs, Consent given) {
+        var problem = of(
+                409,
+                "loss needs consent",
+                new Costs(given.missing(costs)).refusal(),
+                "if the loss is meant, repeat the request with ?allow_loss=true");
+        problem.extensions = Map.of(
+                "costs",
+                costs.toJson(FieldNames.SNAKE_CASE),
+                "consent",
+                given.plus(costs).toText());
+        return problem;
     }
 
     /// The same, with the part of the request that it is about.
@@ -270,6 +293,7 @@ public final class Problem extends Exception {
         if (!remedy.text().isEmpty()) out.field("next", remedy.text());
         if (!code.isEmpty()) out.field("code", code);
         RemedyFields.write(remedy, out);
+        extensions.forEach((name, tree) -> out.jsonField(name, Json.toJson(tree)));
         out.endObject();
     }
 }

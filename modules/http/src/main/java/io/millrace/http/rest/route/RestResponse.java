@@ -2,6 +2,7 @@ package io.millrace.http.rest.route;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.millrace.client.FieldNames;
+import io.millrace.client.plan.Consent;
 import io.millrace.client.plan.Costs;
 import io.millrace.client.read.ReadBudget;
 import io.millrace.json.Json;
@@ -102,9 +103,11 @@ public record RestResponse(
     /// The same response with the field `costs`. Its body must be a JSON object that has fields.
     public RestResponse with(Costs costs) {
         var fields = StandardCharsets.UTF_8.decode(body.duplicate()).toString();
-        var json = "%s,\"costs\":%s}\n"
+        var json = "%s,\"costs\":%s,\"consent\":\"%s\"}\n"
                 .formatted(
-                        fields.substring(0, fields.lastIndexOf('}')), Json.toJson(costs.toJson(FieldNames.SNAKE_CASE)));
+                        fields.substring(0, fields.lastIndexOf('}')),
+                        Json.toJson(costs.toJson(FieldNames.SNAKE_CASE)),
+                        Consent.NONE.plus(costs).toText());
         return new RestResponse(
                 status, contentType, headers, ByteBuffer.wrap(json.getBytes(StandardCharsets.UTF_8)), streamed);
     }

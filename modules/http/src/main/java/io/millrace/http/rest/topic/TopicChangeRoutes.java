@@ -55,7 +55,7 @@ public final class TopicChangeRoutes {
         var name = request.parameter("topic");
         if (request.flag("dry_run", false)) TopicMetadata.require(request.kafka(), name);
         var deletion = TopicDeletion.of(List.of(name), ViewDefinition.all(request.kafka()));
-        return DryRun.run(request, deletion.plan(), _ -> RestResponse.ofTree(200, deletion.toJson()));
+        return DryRun.runConfirmed(request, deletion.plan(), _ -> RestResponse.ofTree(200, deletion.toJson()));
     }
 
     /// `DELETE topics/{topic}/messages`: the plan of `topic delete-records --before latest`.
@@ -68,7 +68,7 @@ public final class TopicChangeRoutes {
         // last, so that a topic that refuses the deletion keeps its delayed records
         if (request.flag("delayed", false)) plan = plan.then(Plan.of(new PurgeDelayedRecords(name, topic.topicId())));
         var steps = plan.descriptions();
-        return DryRun.run(request, plan, _ -> RestResponse.ofTree(200, Map.of("steps", steps)));
+        return DryRun.runConfirmed(request, plan, _ -> RestResponse.ofTree(200, Map.of("steps", steps)));
     }
 
     /// The response after a change. The client may be allowed to change the topic, but not to see it.
