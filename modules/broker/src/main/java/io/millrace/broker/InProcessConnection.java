@@ -1,6 +1,7 @@
 package io.millrace.broker;
 
 import io.millrace.metadata.image.AccessControlImage;
+import io.millrace.model.Requester;
 import io.millrace.net.Frame;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.Loop;
@@ -39,9 +40,11 @@ public final class InProcessConnection extends SocketlessConnection implements A
     /// A request without a response; each object is one request.
     private static final class PendingRequest {
         private final ByteBuffer frame;
+        private final Requester requester;
         private final CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
 
-        PendingRequest(ByteBuffer frame) {
+        PendingRequest(ByteBuffer frame, Requester requester) {
+            this.requester = requester;
             this.frame = frame;
         }
     }
@@ -51,6 +54,9 @@ public final class InProcessConnection extends SocketlessConnection implements A
     private final Set<PendingRequest> pending = new LinkedHashSet<>();
     private final Queue<PendingRequest> paused = new ArrayDeque<>();
     private int pauses;
+
+    /// Of the request that is being handled.
+    private Requester requester = Requester.NODE;
 
     /// Why the connection closes after the pending responses; null while it stays open.
     private @Nullable String closingReason;
@@ -87,7 +93,12 @@ public final class InProcessConnection extends SocketlessConnection implements A
     /// @return completes on the event loop, with the response without its size field; empty if the request has none
     ///         (acks=0). Fails with an [IOException] if the connection closes before.
     public CompletableFuture<ByteBuffer> send(ByteBuffer frame) {
-        var request = new PendingRequest(frame);
+        return send(frame, Requester.NODE);
+    }
+
+    /// The same for a client.
+    public CompletableFuture<ByteBuffer> send(ByteBuffer frame, Requester sender) {
+        var request = new PendingRequest(frame, sender);
         if (!run(() -> handle(request)))
             request.response.completeExceptionally(new IOException("this node is stopping"));
         return request.response;
@@ -137,6 +148,7 @@ public final class InProcessConnection extends SocketlessConnection implements A
             paused.add(request);
             return;
         }
+        requester = request.requester;
         pending.add(request);
         try {
             handler.onFrame(this, new HeapFrame(request.frame)).thenAccept(frame -> respond(request, frame));
@@ -184,6 +196,11 @@ public final class InProcessConnection extends SocketlessConnection implements A
         }
         if (failure != null) throw failure;
         return size == 0 ? content : content.flip().position(SIZE_BYTES).slice();
+    }
+
+    @Override
+    public Requester requester() {
+        return requester;
     }
 
     @Override

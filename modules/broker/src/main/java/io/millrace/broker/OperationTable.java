@@ -248,7 +248,7 @@ final class OperationTable {
 
     private Promise<Reply<LinkAnswer>> askLinks(RequestContext context, LinkRequest request) {
         return broker.links()
-                .answer(context.shard(), request)
+                .answer(context.shard(), request, context.requester())
                 .map(answer -> answer instanceof LinkAnswer.Failed(var code, var reason)
                         ? Reply.refused(code, reason)
                         : Reply.of(answer));

@@ -33,11 +33,13 @@ public final class UserRequestHandler implements PeerHandler {
         var connection =
                 InProcessConnection.ofUser(requests, caller.connection().loop(), client, principal, request.groups());
         var promise = new Promise<ByteBuffer>();
-        var _ = connection.send(request.frame()).handle((response, failure) -> {
-            promise.complete(failure == null ? response(true, response) : response(false, text(failure)));
-            connection.close();
-            return null;
-        });
+        var _ = connection
+                .send(request.frame(), caller.connection().requester())
+                .handle((response, failure) -> {
+                    promise.complete(failure == null ? response(true, response) : response(false, text(failure)));
+                    connection.close();
+                    return null;
+                });
         return promise;
     }
 

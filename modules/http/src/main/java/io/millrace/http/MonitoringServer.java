@@ -9,6 +9,7 @@ import io.millrace.http.server.HttpListener;
 import io.millrace.http.server.ServerTls;
 import io.millrace.http.sso.SingleSignOn;
 import io.millrace.http.sso.SingleSignOnApi;
+import io.millrace.model.system.Interruptions;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -136,6 +137,11 @@ public final class MonitoringServer implements AutoCloseable {
                 "health checks and metrics are served on {}:{}",
                 address().getHostString(),
                 address().getPort());
+    }
+
+    /// See [HttpListener#watch].
+    public void watch(Interruptions interruptions) {
+        listener.watch(interruptions);
     }
 
     /// Serves the REST API, too.

@@ -20,6 +20,7 @@ import io.millrace.metadata.command.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Link;
 import io.millrace.model.Promise;
+import io.millrace.model.Requester;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.quorum.Quorum;
@@ -92,11 +93,11 @@ public final class LinkRuntime {
     }
 
     /// The caller has checked the rights. Completes on the loop of `caller`.
-    public Promise<LinkAnswer> answer(Shard caller, LinkRequest request) {
+    public Promise<LinkAnswer> answer(Shard caller, LinkRequest request, Requester requester) {
         return shards.call(
                 first,
                 caller,
-                _ -> parts().admin().answer(request),
+                _ -> parts().admin().onBehalfOf(requester).answer(request),
                 () -> new LinkAnswer.Failed(Errors.NOT_CONTROLLER, "the node is stopping"));
     }
 
@@ -119,7 +120,8 @@ public final class LinkRuntime {
     /// Creates the topics of a client here, or at the source of a link; see [ForwardedCreation].
     ///
     /// @param isAutomatic whether the client has only asked for their metadata
-    public Promise<ControllerResponse> createTopics(Shard caller, CreateTopics command, boolean isAutomatic) {
+    public Promise<ControllerResponse> createTopics(
+            Shard caller, CreateTopics command, boolean isAutomatic, Requester requester) {
         if (command.validateOnly()) return quorum.submit(command, caller.loop());
         var own = new ArrayList<NewTopic>();
         var forwarded = new ArrayList<Promise<CreatedTopic>>();
@@ -128,7 +130,7 @@ public final class LinkRuntime {
                     .ifPresentOrElse(
                             link -> forwarded.add(forward(caller, link, topic, isAutomatic)), () -> own.add(topic));
         if (own.isEmpty()) return Promise.allOf(forwarded).map(TopicsCreated::new);
-        return quorum.submit(new CreateTopics(own, command.defaults(), command.seed(), false), caller.loop())
+        return quorum.submit(new CreateTopics(own, command.defaults(), command.seed(), false), caller.loop(), requester)
                 .flatMap(response -> {
                     if (!(response instanceof TopicsCreated(var created))) return Promise.completed(response);
                     return Promise.allOf(forwarded)

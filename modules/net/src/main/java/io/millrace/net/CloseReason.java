@@ -14,6 +14,8 @@ enum CloseReason {
     LISTENER(Level.DEBUG),
     /// Its handler or owner called `close`.
     ASKED(Level.INFO),
+    /// The peer closed it while this node was frozen or fenced, and its requests were dropped.
+    ABANDONED(Level.INFO),
     /// Reading, writing or setting up the socket failed.
     IO(Level.WARN),
     /// A frame was larger than the limit, or is none: the client speaks TLS or HTTP.

@@ -1,5 +1,6 @@
 package io.millrace.net;
 
+import io.millrace.model.Requester;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,11 @@ public interface Connection {
 
     /// Stores an object for the handler, in place of the one before. Loop thread only.
     void attach(Object attachment);
+
+    /// Who waits for the frame that is being handled. Loop thread only, during [FrameHandler#onFrame].
+    default Requester requester() {
+        return Requester.NODE;
+    }
 
     /// Sends a frame that is no response, after the responses to the requests received so far. The caller limits
     /// how much is unsent. Loop thread only.

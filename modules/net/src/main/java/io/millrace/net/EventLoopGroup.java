@@ -2,6 +2,7 @@ package io.millrace.net;
 
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.system.Interruptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -59,7 +60,7 @@ public final class EventLoopGroup implements Dialer, AutoCloseable {
 
     private static EventLoopGroup start(int count, int threadCount, Clock clock, NetLimits limits, Metrics metrics) {
         if (count < 1) throw new IllegalArgumentException("at least one loop is needed, not " + count);
-        var shared = SharedNetState.of(limits, count, metrics);
+        var shared = SharedNetState.of(limits, count, clock, metrics);
         var threads = new ArrayList<LoopThread>();
         try {
             for (int i = 0; i < threadCount; i++) threads.add(new LoopThread(i, clock, shared));
@@ -93,6 +94,12 @@ public final class EventLoopGroup implements Dialer, AutoCloseable {
     /// The control loop; the first loop if there is none.
     public Loop control() {
         return controlDriver().loop();
+    }
+
+    /// After one of these, accepted connections drop the requests of clients that have gone. The node reports
+    /// them.
+    public Interruptions interruptions() {
+        return shared.interruptions();
     }
 
     private SelectorDriver controlDriver() {

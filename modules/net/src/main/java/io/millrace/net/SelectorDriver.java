@@ -2,6 +2,7 @@ package io.millrace.net;
 
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics.Counter;
+import io.millrace.model.system.Interruptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -177,6 +178,10 @@ final class SelectorDriver implements EventLoop.IoDriver {
 
     UnknownClients unknownClients() {
         return unknownClients;
+    }
+
+    Interruptions interruptions() {
+        return shared.interruptions();
     }
 
     NetLimits limits() {

@@ -1,6 +1,8 @@
 package io.millrace.net;
 
+import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.system.Interruptions;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -16,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 /// @param tlsThreads     run the key operations of TLS handshakes; each connection has at most one task there
 /// @param nodeTlsThread  the same for connections between nodes, which must not wait behind thousands of clients
 /// @param reportedCauses which failures of peers were logged recently
+/// @param interruptions  when this node was frozen or fenced
 record SharedNetState(
         NetLimits limits,
         ConnectionQuotas quotas,
@@ -24,7 +27,8 @@ record SharedNetState(
         NetMetrics metrics,
         Executor tlsThreads,
         Executor nodeTlsThread,
-        ReportedCauses reportedCauses) {
+        ReportedCauses reportedCauses,
+        Interruptions interruptions) {
 
     /// Not a setting, because limits for clients must not keep nodes apart. Each other node needs about ten
     /// connections for each event loop. Several nodes may have one address, which gets half of the limit.
@@ -33,7 +37,7 @@ record SharedNetState(
     private static final int MIN_NODE_CONNECTION_LIMIT = 20_000;
     private static final long THREAD_IDLE_SECONDS = 10;
 
-    static SharedNetState of(NetLimits limits, int loopCount, Metrics metrics) {
+    static SharedNetState of(NetLimits limits, int loopCount, Clock clock, Metrics metrics) {
         int nodeConnections = Math.max(MIN_NODE_CONNECTION_LIMIT, NODE_CONNECTIONS_PER_LOOP * loopCount);
         var budgets = new EnumMap<Traffic, ReceiveBudget>(Traffic.class);
         for (var traffic : Traffic.values()) budgets.put(traffic, ReceiveBudget.of(traffic.maxMemoryBytes(limits)));
@@ -46,7 +50,8 @@ record SharedNetState(
                 startTlsThreads(
                         "tls-handshake-", Math.max(1, Runtime.getRuntime().availableProcessors() / 2)),
                 startTlsThreads("node-tls-handshake-", 1),
-                new ReportedCauses());
+                new ReportedCauses(),
+                new Interruptions(clock));
         shared.metrics().registerRequestMemoryGauge(shared::requestBytes);
         return shared;
     }

@@ -1,8 +1,13 @@
 package io.millrace.net;
 
 import io.millrace.model.Promise;
+import io.millrace.model.Requester;
+import io.millrace.model.system.ClientSocket;
+import io.millrace.model.system.Interruptions;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.Executor;
@@ -21,6 +26,9 @@ import org.slf4j.LoggerFactory;
 /// A request also waits for earlier requests ([RequestOrder]). That can take as long as the client likes, so the
 /// request stays in the socket if possible, and not in memory that all connections share.
 ///
+/// If a request has waited through an interruption of this node and its client has gone, the connection is closed,
+/// and neither this request nor those behind it are handled.
+///
 /// Outbound connections have no read back-pressure: the server stops reading while its responses are not consumed,
 /// so pausing here could deadlock. They have no idle timeout either; the caller closes them.
 final class SocketConnection extends SelectionHandler implements Connection {
@@ -28,6 +36,9 @@ final class SocketConnection extends SelectionHandler implements Connection {
     private static final Logger LOG = LoggerFactory.getLogger(SocketConnection.class);
 
     private static final AtomicLong NEXT_ID = new AtomicLong();
+
+    /// An interruption that was reported within this time may still last.
+    private static final long RECENT_NS = Interruptions.MIN_FREEZE.toNanos();
 
     private final long id;
     private final SelectorDriver driver;
@@ -42,6 +53,8 @@ final class SocketConnection extends SelectionHandler implements Connection {
     private final PeerTimeouts timeouts;
     private final RequestPause pause;
     private final RequestOrder order;
+    private final ClientSocket clientSocket;
+    private Requester requester = Requester.NODE;
     private int interestOps = SelectionKey.OP_READ;
     private boolean closed;
 
@@ -86,6 +99,7 @@ final class SocketConnection extends SelectionHandler implements Connection {
         responses = new ResponseQueue(this);
         timeouts = new PeerTimeouts(driver.limits(), receiver, responses, driver.nowNs());
         order = new RequestOrder(owner::pipelineOf);
+        clientSocket = new ClientSocket(key.channel(), driver.interruptions());
         pause = new RequestPause(driver, () -> driver.enqueue(this, SelectionKey.OP_READ));
     }
 
@@ -154,6 +168,12 @@ final class SocketConnection extends SelectionHandler implements Connection {
     void handleFrame(ReceivedFrame frame) {
         if (isClientUnknown && !requiresLogin) onClientKnown();
         try {
+            if (!isOutbound) requester = findRequester(frame);
+            if (requester.hasGivenUp()) {
+                frame.release();
+                close(CloseReason.ABANDONED, "its requests are dropped: it ended while this node was frozen or fenced");
+                return;
+            }
             owner.onFrame(this, frame);
         } catch (IllegalArgumentException e) {
             frame.releaseIfHeld();
@@ -162,6 +182,18 @@ final class SocketConnection extends SelectionHandler implements Connection {
             frame.releaseIfHeld();
             fail(failure);
         }
+    }
+
+    /// Clients send the requests of a pipeline, such as writes and commits, also just before they close. So these
+    /// count as delayed only if they have arrived before the end of an interruption.
+    private Requester findRequester(ReceivedFrame frame) {
+        boolean isAwaited = owner.pipelineOf(frame.bytes()) == FrameHandler.NO_PIPELINE;
+        return clientSocket.requester(clientSocket.onRequest(isAwaited));
+    }
+
+    @Override
+    public Requester requester() {
+        return requester;
     }
 
     /// Whether another frame may be passed to the owner.
@@ -236,13 +268,18 @@ final class SocketConnection extends SelectionHandler implements Connection {
         if (closed) return;
         leaveLoop();
         driver.onConnectionClosing(this, reason); // counted before the peer can see it
-        try {
-            transport.close();
+        try (var _ = (Closeable) transport::close) {
+            if (isOutbound && driver.interruptions().hasOccurredSince(driver.nowNs() - RECENT_NS)) discardUnsent();
         } catch (IOException e) {
             LOG.debug("the socket of connection {} could not be closed", this, e);
         }
         ClosingLog.write(driver, this, isOutbound, reason, details);
         driver.loop().execute(() -> owner.onClosed(this, details));
+    }
+
+    /// Otherwise the kernel would deliver the requests when the network is back, although they were given up.
+    private void discardUnsent() throws IOException {
+        ((SocketChannel) key.channel()).setOption(StandardSocketOptions.SO_LINGER, 0);
     }
 
     private void leaveLoop() {

@@ -31,6 +31,7 @@ import io.millrace.node.cluster.ClusterMetrics;
 import io.millrace.node.cluster.ClusterPeers;
 import io.millrace.node.cluster.ClusterSearch;
 import io.millrace.node.cluster.DemotionMetrics;
+import io.millrace.node.cluster.InterruptionWatch;
 import io.millrace.node.cluster.IsrMetrics;
 import io.millrace.node.cluster.JoinOptions;
 import io.millrace.node.cluster.NodeCredentials;
@@ -145,7 +146,8 @@ final class NodeStartup {
             List<Endpoint> endpoints,
             Uuid incarnation,
             NodeRegistration registration,
-            EffectiveConfig configs) {}
+            EffectiveConfig configs,
+            InterruptionWatch interruptionWatch) {}
 
     /// The node is active and serves other nodes, but no clients yet.
     private record RunningPartitions(
@@ -245,7 +247,7 @@ final class NodeStartup {
                 PeerNetwork.open(config, local.credentials(), local.joinOptions(), loops, partitionHandler, clock));
         var quorum = resources.push(
                 peerNetwork.joinQuorum(new KafkaConfigSchema(config.values()), loops.control(), clock, START_TIMEOUT));
-        BlockedLoops.watch(
+        var areLoopsBlocked = BlockedLoops.watch(
                 loops,
                 logDirectories::stallReason,
                 () -> quorum.image().brokers().size() > 1);
@@ -298,7 +300,9 @@ final class NodeStartup {
                 endpoints,
                 incarnation,
                 registration,
-                configs);
+                configs,
+                new InterruptionWatch(
+                        loops.interruptions(), quorum, config.nodeId(), areLoopsBlocked, loops.control()));
     }
 
     private RunningPartitions startPartitions(LocalParts local, Membership member)
@@ -446,6 +450,8 @@ final class NodeStartup {
                     && !recovered.isDone()
                     && !stopReason.isDone()) new ShutdownFlush(runtime, quorum, config.nodeId()).run();
         });
+        member.interruptionWatch().start();
+        local.monitoring().watch(loops.interruptions());
         resources.push(listeners.open(loops, broker, rates, currentValues, passwordChecks));
         peerNetwork.registerHandler(PeerApi.USER_REQUEST, new UserRequestHandler(broker.frameHandler()));
         var sessions =

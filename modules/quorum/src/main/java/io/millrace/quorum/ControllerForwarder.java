@@ -6,6 +6,8 @@ import io.millrace.metadata.command.codec.ControllerCommandCodec;
 import io.millrace.metadata.command.codec.ControllerResponseCodec;
 import io.millrace.metadata.layout.UnreadableRecordException;
 import io.millrace.model.Clock;
+import io.millrace.model.Promise;
+import io.millrace.model.Requester;
 import io.millrace.net.Loop;
 import io.millrace.quorum.image.MetadataCache;
 import io.millrace.quorum.peer.PeerChannels;
@@ -28,6 +30,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// While there is no controller, a command is retried for up to [#RETRY_TIMEOUT], which is longer than an election
 /// takes. A command that may have arrived is never sent again: the caller gets a refusal and has to find out.
+/// Nor is a command sent once its client has given up.
 ///
 /// Invariant: each caller gets exactly one response. A response of the controller is only passed on when
 /// this node's own image includes everything that it depends on.
@@ -36,8 +39,14 @@ final class ControllerForwarder {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerForwarder.class);
 
     static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
+
+    /// For a command whose client has given up. Only the audit log sees it.
+    static final ControllerResponse ABANDONED = new ControllerResponse.Refused(
+            Errors.REQUEST_TIMED_OUT, "The client has left while this node was frozen or fenced.");
+
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
     private static final long RETRY_DELAY_NS = 30_000_000;
+    private static final long REQUESTER_CHECK_NS = 100_000_000;
     private static final int MAX_PENDING = 4096;
 
     /// A former controller that can be reached says within this time whether it has decided a command.
@@ -53,6 +62,7 @@ final class ControllerForwarder {
     /// @param responders the nodes that have responded without deciding the command
     private record PendingCommand(
             ControllerCommand command,
+            Requester requester,
             Consumer<ControllerResponse> callback,
             long deadlineNs,
             Set<Integer> responders) {}
@@ -86,7 +96,7 @@ final class ControllerForwarder {
     }
 
     /// Sends a command to the controller. The callback gets exactly one response.
-    void send(ControllerCommand command, Consumer<ControllerResponse> callback) {
+    void send(ControllerCommand command, Requester requester, Consumer<ControllerResponse> callback) {
         if (pendingCount >= MAX_PENDING) {
             callback.accept(new ControllerResponse.Refused(
                     Errors.REQUEST_TIMED_OUT, "Too many commands wait for the controller; try again."));
@@ -98,7 +108,7 @@ final class ControllerForwarder {
             callback.accept(response);
         };
         trySend(new PendingCommand(
-                command, countingCallback, clock.monotonicNs() + RETRY_TIMEOUT.toNanos(), new TreeSet<>()));
+                command, requester, countingCallback, clock.monotonicNs() + RETRY_TIMEOUT.toNanos(), new TreeSet<>()));
     }
 
     private void trySend(PendingCommand pending) {
@@ -114,17 +124,28 @@ final class ControllerForwarder {
         var request = ByteBuffer.wrap(ControllerCommandCodec.encode(pending.command()));
         var timesNs = sendTimesNs.computeIfAbsent(node, _ -> new ArrayDeque<>());
         timesNs.add(clock.monotonicNs());
-        peerChannels
+        var outcome = peerChannels
                 .channelTo(node, PeerChannels.Purpose.REQUESTS)
-                .send(PeerApi.CONTROLLER_COMMAND, request, RESPONSE_TIMEOUT)
-                .thenAccept(result -> {
-                    timesNs.remove();
-                    switch (result) {
-                        case RpcResult.Response(var _, var body) ->
-                            onResponse(pending, node, QuorumMessages.CommandResponse.decode(body));
-                        case RpcResult.Failed(var why, var reason) -> onFailure(pending, node, why, reason);
-                    }
-                });
+                .send(PeerApi.CONTROLLER_COMMAND, request, RESPONSE_TIMEOUT);
+        if (!pending.requester().equals(Requester.NODE)) withdrawIfAbandoned(pending.requester(), node, outcome);
+        outcome.thenAccept(result -> {
+            timesNs.remove();
+            switch (result) {
+                case RpcResult.Response(var _, var body) ->
+                    onResponse(pending, node, QuorumMessages.CommandResponse.decode(body));
+                case RpcResult.Failed(var why, var reason) -> onFailure(pending, node, why, reason);
+            }
+        });
+    }
+
+    /// A command may wait in the connection of a node that is cut off. Only the end of the connection withdraws
+    /// it.
+    private void withdrawIfAbandoned(Requester requester, int node, Promise<RpcResult> outcome) {
+        quorumLoop.schedule(REQUESTER_CHECK_NS, () -> {
+            if (outcome.isDone()) return;
+            if (requester.hasGivenUp()) peerChannels.reset(node, PeerChannels.Purpose.REQUESTS);
+            else withdrawIfAbandoned(requester, node, outcome);
+        });
     }
 
     /// Gives up the commands that wait in vain for other nodes than the controller. Their outcome is unknown.
@@ -194,7 +215,8 @@ final class ControllerForwarder {
             return;
         }
         quorumLoop.schedule(RETRY_DELAY_NS, () -> {
-            if (!localController.tryDecide(pending.command(), pending.callback())) trySend(pending);
+            if (pending.requester().hasGivenUp()) pending.callback().accept(ABANDONED);
+            else if (!localController.tryDecide(pending.command(), pending.callback())) trySend(pending);
         });
     }
 }

@@ -10,6 +10,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Fork;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
+import io.millrace.model.Requester;
 import io.millrace.net.Loop;
 import io.millrace.quorum.image.ImageWorker;
 import io.millrace.quorum.image.MetadataCache;
@@ -197,10 +198,15 @@ public final class Quorum implements AutoCloseable {
     ///
     /// @param loop the event loop of the calling thread, on which the promise completes
     public Promise<ControllerResponse> submit(ControllerCommand command, Loop loop) {
+        return submit(command, loop, Requester.NODE);
+    }
+
+    /// The same for the command of a client. Once the client has given up, the command is not sent any more.
+    public Promise<ControllerResponse> submit(ControllerCommand command, Loop loop, Requester requester) {
         var promise = new Promise<ControllerResponse>();
         Consumer<ControllerResponse> callback = response -> MetadataCache.completeOn(promise, response, loop);
-        if (quorumLoop.inEventLoop()) route(command, callback);
-        else quorumLoop.execute(() -> route(command, callback));
+        if (quorumLoop.inEventLoop()) route(command, requester, callback);
+        else quorumLoop.execute(() -> route(command, requester, callback));
         return promise;
     }
 
@@ -208,24 +214,33 @@ public final class Quorum implements AutoCloseable {
     /// commands that may be applied twice and that Kafka's clients do not retry, since Kafka's brokers do it for
     /// them.
     public Promise<ControllerResponse> submitWithRetries(ControllerCommand command, Loop loop) {
-        return submitWithRetries(command, loop, MAX_RETRIES, clock.monotonicNs() + RETRY_TIMEOUT_NS);
+        return submitWithRetries(command, loop, Requester.NODE);
+    }
+
+    /// The same for the command of a client.
+    public Promise<ControllerResponse> submitWithRetries(ControllerCommand command, Loop loop, Requester requester) {
+        return submitWithRetries(command, loop, requester, MAX_RETRIES, clock.monotonicNs() + RETRY_TIMEOUT_NS);
     }
 
     private Promise<ControllerResponse> submitWithRetries(
-            ControllerCommand command, Loop loop, int retries, long deadlineNs) {
-        return submit(command, loop).flatMap(response -> {
+            ControllerCommand command, Loop loop, Requester requester, int retries, long deadlineNs) {
+        return submit(command, loop, requester).flatMap(response -> {
             boolean hasControllerChanged =
                     response instanceof Refused(var code, var _) && code == Errors.NOT_CONTROLLER;
             return hasControllerChanged && retries > 0 && clock.monotonicNs() - deadlineNs < 0
-                    ? submitWithRetries(command, loop, retries - 1, deadlineNs)
+                    ? submitWithRetries(command, loop, requester, retries - 1, deadlineNs)
                     : Promise.completed(response);
         });
     }
 
-    private void route(ControllerCommand command, Consumer<ControllerResponse> callback) {
+    private void route(ControllerCommand command, Requester requester, Consumer<ControllerResponse> callback) {
+        if (requester.hasGivenUp()) {
+            callback.accept(ControllerForwarder.ABANDONED);
+            return;
+        }
         if (tryDecide(command, callback)) return;
         if (peers == null || isClosed) callback.accept(LocalController.notController());
-        else peers.forward(command, callback);
+        else peers.forward(command, requester, callback);
     }
 
     /// Decides a command if this node is the controller; otherwise does nothing and returns false. Runs on the

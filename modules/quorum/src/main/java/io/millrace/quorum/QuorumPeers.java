@@ -11,6 +11,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Clock;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.Promise;
+import io.millrace.model.Requester;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest;
 import io.millrace.net.Loop;
@@ -139,8 +140,8 @@ public final class QuorumPeers {
         quorumLoop.execute(metadataFetcher::fetch);
     }
 
-    void forward(ControllerCommand command, Consumer<ControllerResponse> callback) {
-        controllerForwarder.send(command, callback);
+    void forward(ControllerCommand command, Requester requester, Consumer<ControllerResponse> callback) {
+        controllerForwarder.send(command, requester, callback);
     }
 
     void onNewImage(ClusterImage image) {

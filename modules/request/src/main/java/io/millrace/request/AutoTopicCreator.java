@@ -17,6 +17,7 @@ import io.millrace.metadata.image.UndoImage;
 import io.millrace.metadata.placement.NodeSettings;
 import io.millrace.metadata.quota.QuotaType;
 import io.millrace.model.Promise;
+import io.millrace.model.Requester;
 import io.millrace.model.access.Operation;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
@@ -56,7 +57,8 @@ public final class AutoTopicCreator {
     public interface Creation {
 
         /// @param isAutomatic whether the topics are created on demand
-        Promise<ControllerResponse> submit(Shard caller, CreateTopics command, boolean isAutomatic);
+        Promise<ControllerResponse> submit(
+                Shard caller, CreateTopics command, boolean isAutomatic, Requester requester);
     }
 
     private final Creation creation;
@@ -69,7 +71,7 @@ public final class AutoTopicCreator {
 
     public AutoTopicCreator(Quorum quorum, Shards shards, EffectiveConfig configs, Supplier<Uuid> newIds) {
         this(
-                (caller, command, _) -> quorum.submit(command, caller.loop()),
+                (caller, command, _, requester) -> quorum.submit(command, caller.loop(), requester),
                 new MetadataBarrier(quorum, shards),
                 configs,
                 newIds);
@@ -77,16 +79,16 @@ public final class AutoTopicCreator {
 
     public AutoTopicCreator(
             Creation creation, MetadataBarrier barrier, EffectiveConfig configs, Supplier<Uuid> newIds) {
-        this.creation = (caller, command, isAutomatic) -> PartitionHeapCheck.submitIfFits(
-                caller, command, fitting -> creation.submit(caller, fitting, isAutomatic));
+        this.creation = (caller, command, isAutomatic, requester) -> PartitionHeapCheck.submitIfFits(
+                caller, command, fitting -> creation.submit(caller, fitting, isAutomatic, requester));
         this.barrier = barrier;
         this.configs = configs;
         this.newIds = newIds;
     }
 
     /// Creates the topics that a client has asked to create.
-    public Promise<ControllerResponse> submit(Shard caller, CreateTopics command) {
-        return creation.submit(caller, command, false);
+    public Promise<ControllerResponse> submit(Shard caller, CreateTopics command, Requester requester) {
+        return creation.submit(caller, command, false, requester);
     }
 
     /// An id for a topic to be created.
@@ -313,7 +315,7 @@ public final class AutoTopicCreator {
         var image = caller.image();
         var command =
                 new CreateTopics(topics, creationDefaults(image), image.topics().size(), false);
-        return creation.submit(caller, command, true).flatMap(result -> {
+        return creation.submit(caller, command, true, Requester.NODE).flatMap(result -> {
             var codes = new HashMap<String, Errors>();
             if (!(result instanceof ControllerResponse.TopicsCreated(var created))) {
                 topics.forEach(topic -> codes.put(topic.name(), Errors.LEADER_NOT_AVAILABLE));

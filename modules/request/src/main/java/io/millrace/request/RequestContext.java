@@ -2,6 +2,7 @@ package io.millrace.request;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
+import io.millrace.model.Requester;
 import io.millrace.model.access.Client;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
@@ -28,6 +29,7 @@ public final class RequestContext {
 
     private final Request request;
     private final Connection connection;
+    private final Requester requester;
     private final Shard shard;
     private final Frame frame;
     private final ApiMetrics metrics;
@@ -57,6 +59,7 @@ public final class RequestContext {
             RequestMemory memory) {
         this.request = request;
         this.connection = connection;
+        this.requester = connection.requester();
         this.shard = shard;
         this.frame = frame;
         this.metrics = metrics;
@@ -104,6 +107,11 @@ public final class RequestContext {
 
     public Connection connection() {
         return connection;
+    }
+
+    /// Who waits for the response. Pass it on with each command for the controller.
+    public Requester requester() {
+        return requester;
     }
 
     public ConnectionState connectionState() {

@@ -1,5 +1,6 @@
 package io.millrace.rpc;
 
+import io.millrace.model.Requester;
 import io.millrace.net.Connection;
 import io.millrace.net.Loop;
 import io.millrace.net.OutboundFrame;
@@ -89,6 +90,11 @@ public final class PeerConnection implements Connection {
     @Override
     public void attach(Object attachment) {
         this.attachment = attachment;
+    }
+
+    @Override
+    public Requester requester() {
+        return connection.requester();
     }
 
     @Override

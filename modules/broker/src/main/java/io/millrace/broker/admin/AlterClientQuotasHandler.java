@@ -52,7 +52,7 @@ public final class AlterClientQuotasHandler
                                 .toList()));
         if (changes.isEmpty()) return Promise.completed(response(context, request, Map.of()));
         var command = new AlterQuotas(changes, request.validateOnly());
-        return quorum.submitWithRetries(command, context.shard().loop())
+        return quorum.submitWithRetries(command, context.shard().loop(), context.requester())
                 .flatMap(result -> barrier.whenApplied(context.shard()).map(_ -> result))
                 .map(result -> response(context, request, results(command, result)));
     }

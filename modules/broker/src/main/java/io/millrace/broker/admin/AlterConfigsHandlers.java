@@ -210,13 +210,14 @@ public final class AlterConfigsHandlers {
     private Promise<List<Outcome>> submit(
             RequestContext context, ControllerCommand command, List<ConfigResource> resources, List<Outcome> decided) {
         if (resources.isEmpty()) return Promise.completed(decided);
-        return quorum.submit(command, context.shard().loop()).map(result -> {
-            var outcomes = new ArrayList<>(decided);
-            altered(result, resources)
-                    .forEach(outcome ->
-                            outcomes.add(new Outcome(outcome.resource(), outcome.code(), outcome.message())));
-            return outcomes;
-        });
+        return quorum.submit(command, context.shard().loop(), context.requester())
+                .map(result -> {
+                    var outcomes = new ArrayList<>(decided);
+                    altered(result, resources)
+                            .forEach(outcome ->
+                                    outcomes.add(new Outcome(outcome.resource(), outcome.code(), outcome.message())));
+                    return outcomes;
+                });
     }
 
     private static List<AlteredConfigs> altered(ControllerResponse result, List<ConfigResource> resources) {

@@ -40,7 +40,8 @@ public final class AlterPartitionReassignmentsHandler
         boolean mayChangeFactor = request.allowReplicationFactorChange();
         return quorum.submit(
                         new ReassignPartitions(reassignments(request), mayChangeFactor),
-                        context.shard().loop())
+                        context.shard().loop(),
+                        context.requester())
                 .flatMap(result -> barrier.whenApplied(context.shard()).map(_ -> result))
                 .map(result -> switch (result) {
                     case PartitionsReassigned(var partitions) ->

@@ -79,21 +79,23 @@ public final class CreatePartitionsHandler
         }
         if (requested.isEmpty()) return Promise.completed(response(context, refused));
         var command = new CreatePartitions(requested, context.image().topics().size(), request.validateOnly());
-        return quorum.submit(command, context.shard().loop()).flatMap(result -> {
-            if (!(result instanceof PartitionsCreated(var topics))) {
-                var unanswered =
-                        requested.stream().map(topic -> new GrownTopic(topic.topic(), Errors.NOT_CONTROLLER, null));
-                return Promise.completed(response(
-                        context, Stream.concat(refused.stream(), unanswered).toList()));
-            }
-            var ids = topics.stream()
-                    .filter(topic -> topic.code() == Errors.NONE)
-                    .flatMap(topic -> quorum.image().topic(topic.name()).stream())
-                    .map(topic -> topic.id())
-                    .toList();
-            var all = Stream.concat(refused.stream(), topics.stream()).toList();
-            return barrier.whenUsable(context.shard(), ids).map(_ -> response(context, all));
-        });
+        return quorum.submit(command, context.shard().loop(), context.requester())
+                .flatMap(result -> {
+                    if (!(result instanceof PartitionsCreated(var topics))) {
+                        var unanswered = requested.stream()
+                                .map(topic -> new GrownTopic(topic.topic(), Errors.NOT_CONTROLLER, null));
+                        return Promise.completed(response(
+                                context,
+                                Stream.concat(refused.stream(), unanswered).toList()));
+                    }
+                    var ids = topics.stream()
+                            .filter(topic -> topic.code() == Errors.NONE)
+                            .flatMap(topic -> quorum.image().topic(topic.name()).stream())
+                            .map(topic -> topic.id())
+                            .toList();
+                    var all = Stream.concat(refused.stream(), topics.stream()).toList();
+                    return barrier.whenUsable(context.shard(), ids).map(_ -> response(context, all));
+                });
     }
 
     private static boolean fits(RequestContext context, PartitionHeapCheck heap, CreatePartitionsTopic topic) {

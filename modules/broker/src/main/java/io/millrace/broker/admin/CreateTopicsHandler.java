@@ -81,21 +81,23 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
         var image = context.image();
         var defaults = topicCreator.creationDefaults(image);
         var command = new CreateTopics(newTopics, defaults, image.topics().size(), request.validateOnly());
-        return topicCreator.submit(context.shard(), command).flatMap(result -> {
-            if (!(result instanceof TopicsCreated(var created))) {
-                var message = "the controller is not available, try again";
-                for (var topic : newTopics)
-                    results.put(topic.name(), refused(context, topic.name(), Errors.NOT_CONTROLLER, message));
-                return Promise.completed(response(request, results));
-            }
-            created.forEach(topic -> results.put(topic.name(), result(context, topic)));
-            if (request.validateOnly()) return Promise.completed(response(request, results));
-            var ids = created.stream()
-                    .filter(topic -> topic.topic() != null)
-                    .map(topic -> topic.topic().id())
-                    .toList();
-            return barrier.whenUsable(context.shard(), ids).map(_ -> response(request, results));
-        });
+        return topicCreator
+                .submit(context.shard(), command, context.requester())
+                .flatMap(result -> {
+                    if (!(result instanceof TopicsCreated(var created))) {
+                        var message = "the controller is not available, try again";
+                        for (var topic : newTopics)
+                            results.put(topic.name(), refused(context, topic.name(), Errors.NOT_CONTROLLER, message));
+                        return Promise.completed(response(request, results));
+                    }
+                    created.forEach(topic -> results.put(topic.name(), result(context, topic)));
+                    if (request.validateOnly()) return Promise.completed(response(request, results));
+                    var ids = created.stream()
+                            .filter(topic -> topic.topic() != null)
+                            .map(topic -> topic.topic().id())
+                            .toList();
+                    return barrier.whenUsable(context.shard(), ids).map(_ -> response(request, results));
+                });
     }
 
     /// A view shows the records of its source to others, so its creator has to be allowed to read them.

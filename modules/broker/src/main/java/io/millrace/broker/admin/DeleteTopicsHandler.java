@@ -9,7 +9,6 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.quorum.Quorum;
-import io.millrace.replica.Shard;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
@@ -74,7 +73,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
                         context.shard(),
                         saved.values().stream().distinct().toList(),
                         request.timeoutMs(),
-                        () -> delete(context.shard(), allowed, saved),
+                        () -> delete(context, allowed, saved),
                         results(allowed, Errors.NOT_CONTROLLER))
                 .map(topics -> response(
                         context,
@@ -98,12 +97,14 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
     }
 
     /// While a topic was being saved, another request may have deleted it. A new topic of its name stays.
-    private Promise<List<DeletedTopic>> delete(Shard shard, List<TopicRef> topics, Map<TopicRef, Uuid> saved) {
+    private Promise<List<DeletedTopic>> delete(
+            RequestContext context, List<TopicRef> topics, Map<TopicRef, Uuid> saved) {
+        var shard = context.shard();
         var gone = new ArrayList<TopicRef>();
         var left = new ArrayList<TopicRef>();
         for (var ref : topics)
             (saved.containsKey(ref) && shard.image().topic(saved.get(ref)).isEmpty() ? gone : left).add(ref);
-        return quorum.submit(new DeleteTopics(left), shard.loop())
+        return quorum.submit(new DeleteTopics(left), shard.loop(), context.requester())
                 .flatMap(result -> barrier.whenApplied(shard).map(_ -> result))
                 .map(result ->
                         result instanceof TopicsDeleted(var deleted) ? deleted : results(left, Errors.NOT_CONTROLLER))

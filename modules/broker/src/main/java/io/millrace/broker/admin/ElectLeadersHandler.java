@@ -47,7 +47,8 @@ public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequest
         }
         return quorum.submitWithRetries(
                         new ElectLeaders(election.get(), partitions),
-                        context.shard().loop())
+                        context.shard().loop(),
+                        context.requester())
                 .flatMap(result -> barrier.whenApplied(context.shard()).map(_ -> result))
                 .map(result -> switch (result) {
                     case LeadersElected(var elected) ->

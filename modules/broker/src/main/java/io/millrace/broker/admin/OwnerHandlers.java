@@ -79,7 +79,7 @@ public final class OwnerHandlers {
 
     private Promise<ControllerResponse> submit(RequestContext context, List<OwnerChange> changes) {
         return quorum.submitWithRetries(
-                        new ConfigCommand.SetOwners(changes), context.shard().loop())
+                        new ConfigCommand.SetOwners(changes), context.shard().loop(), context.requester())
                 .flatMap(result -> barrier.whenApplied(context.shard()).map(_ -> result));
     }
 }

@@ -27,7 +27,7 @@ public final class UnregisterBrokerHandler
     @Override
     public Promise<UnregisterBrokerResponseData> handle(RequestContext context, UnregisterBrokerRequestData request) {
         return quorum.submitWithRetries(
-                        new UnregisterNode(request.brokerId()), context.shard().loop())
+                        new UnregisterNode(request.brokerId()), context.shard().loop(), context.requester())
                 .flatMap(result -> barrier.whenApplied(context.shard()).map(_ -> result))
                 .map(result -> switch (result) {
                     case ControllerResponse.Refused(var code, var message) ->

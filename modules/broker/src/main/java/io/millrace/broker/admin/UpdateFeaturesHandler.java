@@ -37,7 +37,8 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
                 .toList();
         return quorum.submit(
                         new UpdateFeatures(updates, request.validateOnly()),
-                        context.shard().loop())
+                        context.shard().loop(),
+                        context.requester())
                 .flatMap(result -> barrier.whenApplied(context.shard()).map(_ -> result))
                 .map(result -> result instanceof Refused(var code, var message)
                         ? new UpdateFeaturesResponseData()

@@ -125,7 +125,7 @@ public final class AclHandlers {
             for (var result : pending) refuse(context, result, Errors.POLICY_VIOLATION, LAST_ADMINISTRATOR);
             return Promise.completed(response);
         }
-        return quorum.submit(new CreateAcls(acls), context.shard().loop())
+        return quorum.submit(new CreateAcls(acls), context.shard().loop(), context.requester())
                 .flatMap(result -> whenApplied(context, result))
                 .map(result -> {
                     if (result instanceof Refused(var code, var message))
@@ -156,7 +156,7 @@ public final class AclHandlers {
             return Promise.completed(refusedDeletion(context, count, Errors.INVALID_REQUEST, AclFields.UNKNOWN_VALUE));
         if (!LastAdministratorField.isIn(request) && lastAdministrator.isAllowedBy(context.image(), filters))
             return Promise.completed(refusedDeletion(context, count, Errors.POLICY_VIOLATION, LAST_ADMINISTRATOR));
-        return quorum.submit(new DeleteAcls(filters), context.shard().loop())
+        return quorum.submit(new DeleteAcls(filters), context.shard().loop(), context.requester())
                 .flatMap(result -> whenApplied(context, result))
                 .map(result -> switch (result) {
                     case AclsDeleted(var byFilter) ->

@@ -104,7 +104,7 @@ public final class AlterScramCredentialsHandler
         var refused = List.copyOf(changes.refused.values());
         if (changes.valid.isEmpty()) return Promise.completed(response(context, refused));
         var command = new AlterScramCredentials(List.copyOf(changes.valid.values()));
-        return quorum.submit(command, context.shard().loop())
+        return quorum.submit(command, context.shard().loop(), context.requester())
                 .flatMap(result -> barrier.whenApplied(context.shard()).map(_ -> result))
                 .map(result -> {
                     var all = new ArrayList<>(results(command, result));

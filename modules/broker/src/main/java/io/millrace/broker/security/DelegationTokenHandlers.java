@@ -268,7 +268,7 @@ public final class DelegationTokenHandlers {
             ControllerCommand command,
             Function<DelegationToken, R> response,
             Function<Errors, R> refusal) {
-        return quorum.submit(command, context.shard().loop())
+        return quorum.submit(command, context.shard().loop(), context.requester())
                 .flatMap(result -> barrier.whenApplied(context.shard()).map(_ -> result))
                 .map(result -> switch (result) {
                     case DelegationTokenChanged(var token) -> response.apply(token);

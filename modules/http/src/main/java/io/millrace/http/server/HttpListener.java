@@ -2,6 +2,7 @@ package io.millrace.http.server;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.millrace.model.system.Interruptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -49,6 +50,9 @@ public final class HttpListener implements AutoCloseable {
     private volatile List<PrefixHandler> handlers = List.of();
 
     private volatile int maxConnections;
+
+    /// Set by the thread that starts the node, and read by all connections.
+    private volatile @Nullable Interruptions interruptions;
 
     private HttpListener(
             ServerSocketChannel socket,
@@ -98,6 +102,11 @@ public final class HttpListener implements AutoCloseable {
         handlers = List.copyOf(changed);
     }
 
+    /// Drops the requests that have waited through one of these interruptions, if their clients have gone.
+    public void watch(Interruptions ofNode) {
+        interruptions = ofNode;
+    }
+
     public void setMaxConnections(int maxConnections) {
         this.maxConnections = maxConnections;
     }
@@ -116,7 +125,8 @@ public final class HttpListener implements AutoCloseable {
             try {
                 var first = socket.accept();
                 var connections = new OpenConnections(() -> maxConnections, timeouts);
-                var starting = new JettyServer(tls, connections, this::dispatch, timeouts);
+                var starting = new JettyServer(
+                        tls, connections, this::dispatch, timeouts, new Requesters(() -> interruptions));
                 starting.start(socket, first);
                 server = starting;
             } catch (IOException e) {

@@ -49,14 +49,21 @@ final class JettyServer {
     private final OpenConnections connections;
     private final HttpHandler handler;
     private final Timeouts timeouts;
+    private final Requesters requesters;
     private final Server server;
     private final LimitedConnector connector;
 
-    JettyServer(@Nullable ServerTls tls, OpenConnections connections, HttpHandler handler, Timeouts timeouts) {
+    JettyServer(
+            @Nullable ServerTls tls,
+            OpenConnections connections,
+            HttpHandler handler,
+            Timeouts timeouts,
+            Requesters requesters) {
         this.tls = tls;
         this.connections = connections;
         this.handler = handler;
         this.timeouts = timeouts;
+        this.requesters = requesters;
         var threads = new QueuedThreadPool(3 * SELECTORS + 2, 2);
         threads.setName("http");
         threads.setDaemon(true);
@@ -125,7 +132,9 @@ final class JettyServer {
             return;
         }
         var counted = Callback.from(() -> connections.endRequest(endPoint), callback);
-        requestThreads.execute(() -> serve(request, response, counted));
+        var requester = requesters.of(request);
+        requestThreads.execute(
+                () -> ScopedValue.where(ClientWatch.REQUESTER, requester).run(() -> serve(request, response, counted)));
     }
 
     private void serve(Request request, Response response, Callback callback) {
@@ -134,6 +143,19 @@ final class JettyServer {
             if (endPoint instanceof SslConnection.SslEndPoint encrypted
                     && closeIfUntrusted(encrypted.getSslConnection()))
                 throw new IOException("the certificate of the client is no longer valid");
+            if (ClientWatch.requester().hasGivenUp()) {
+                LOG.info(
+                        "{} {} is dropped: its client has left while this node was frozen or fenced",
+                        request.getMethod(),
+                        request.getHttpURI().getPath());
+                Response.writeError(
+                        request,
+                        response,
+                        callback,
+                        503,
+                        "this node was interrupted, and the connection has ended meanwhile; retry");
+                return;
+            }
             new Exchange(request, response, timeouts.transfer(), connections::isCrowded).serve(handler);
         } catch (URISyntaxException e) {
             callback.failed(new HttpException.RuntimeException(400, "the URL is not valid: " + e.getReason()));
@@ -198,11 +220,13 @@ final class JettyServer {
         protected void onEndPointOpened(EndPoint endPoint) {
             super.onEndPointOpened(endPoint);
             connections.onOpened(endPoint);
+            requesters.onOpened(endPoint);
         }
 
         @Override
         protected void onEndPointClosed(EndPoint endPoint) {
             connections.onClosed(endPoint);
+            requesters.onClosed(endPoint);
             super.onEndPointClosed(endPoint);
         }
     }

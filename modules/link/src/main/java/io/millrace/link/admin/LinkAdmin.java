@@ -11,6 +11,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.Promise;
+import io.millrace.model.Requester;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.NamePatterns;
@@ -36,10 +37,19 @@ public final class LinkAdmin {
     private final Verifications verifications;
 
     public LinkAdmin(LocalCluster cluster, Sources sources, LinkDuties duties) {
+        this(cluster, sources, duties, new Verifications(cluster, sources));
+    }
+
+    private LinkAdmin(LocalCluster cluster, Sources sources, LinkDuties duties, Verifications verifications) {
         this.cluster = cluster;
         this.sources = sources;
-        this.verifications = new Verifications(cluster, sources);
+        this.verifications = verifications;
         this.creation = new LinkCreation(cluster, sources, duties);
+    }
+
+    /// For one request, whose changes end when its client has given up.
+    public LinkAdmin onBehalfOf(Requester requester) {
+        return new LinkAdmin(cluster.onBehalfOf(requester), sources, creation.duties(), verifications);
     }
 
     public Promise<LinkAnswer> answer(LinkRequest request) {

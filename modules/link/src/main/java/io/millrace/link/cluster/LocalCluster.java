@@ -14,6 +14,7 @@ import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
+import io.millrace.model.Requester;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.model.metrics.Metrics;
@@ -58,19 +59,36 @@ public final class LocalCluster implements Brokers {
     private final BrokerClients clients;
     private final Quorum quorum;
     private final AutoTopicCreator topics;
+    private final Requester requester;
 
     public LocalCluster(
             Shard shard, ShardContext context, BrokerClients clients, Quorum quorum, AutoTopicCreator topics) {
+        this(shard, context, clients, quorum, topics, Requester.NODE);
+    }
+
+    private LocalCluster(
+            Shard shard,
+            ShardContext context,
+            BrokerClients clients,
+            Quorum quorum,
+            AutoTopicCreator topics,
+            Requester requester) {
         this.shard = shard;
         this.context = context;
         this.clients = clients;
         this.quorum = quorum;
         this.topics = topics;
+        this.requester = requester;
+    }
+
+    /// The same cluster, for the commands of one client's request.
+    public LocalCluster onBehalfOf(Requester client) {
+        return new LocalCluster(shard, context, clients, quorum, topics, client);
     }
 
     /// Sends a command to the controller. Completes when [#image] has its outcome.
     public Promise<ControllerResponse> submit(ControllerCommand command) {
-        return quorum.submitWithRetries(command, loop())
+        return quorum.submitWithRetries(command, loop(), requester)
                 .flatMap(response -> latestImage().map(_ -> response));
     }
 

@@ -61,7 +61,7 @@ final class ErrorTexts {
 
     /// A function as the dynamic linker binds it in this process; address 0 if there is none.
     @SuppressWarnings("restricted") // the launcher permits it
-    private static MemorySegment find(Linker linker, Arena arena, String name) throws Throwable {
+    static MemorySegment find(Linker linker, Arena arena, String name) throws Throwable {
         var address = SymbolLookup.libraryLookup(C_LIBRARY, arena)
                 .find("dlsym")
                 .orElseGet(() -> linker.defaultLookup().findOrThrow("dlsym")); // glibc before 2.34 has it in libdl

@@ -11,9 +11,11 @@ import io.millrace.client.UnansweredException;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.PermissionCheck;
 import io.millrace.http.rest.route.Problem;
+import io.millrace.http.server.ClientWatch;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Clock;
+import io.millrace.model.Requester;
 import io.millrace.model.access.Operation;
 import io.millrace.net.FrameHandler;
 import io.millrace.node.cluster.ResponseWait;
@@ -283,15 +285,24 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout)
             throws UnansweredException, InterruptedException {
         if (!isOpen()) throw new UnansweredException("the session was closed");
-        return exchange(node, call, timeout);
+        var requester = ClientWatch.requester();
+        if (requester.hasGivenUp())
+            throw new UnansweredException("the client has left while this node was interrupted");
+        return exchange(node, call, timeout, requester);
     }
 
     private <R extends ApiMessage> R exchange(int node, Call<R> call, Duration timeout)
             throws UnansweredException, InterruptedException {
+        return exchange(node, call, timeout, Requester.NODE);
+    }
+
+    private <R extends ApiMessage> R exchange(int node, Call<R> call, Duration timeout, Requester requester)
+            throws UnansweredException, InterruptedException {
         var frame = encode(call.api(), call.version(), call.request());
         boolean isPoll = call.request() instanceof ShareFetchRequestData fetch && fetch.maxWaitMs() > 0;
         var requests = isPoll ? cluster.polls() : cluster.requests();
-        var sent = node == cluster.nodeId() ? connection.send(frame) : forward(requests, node, frame, timeout);
+        var sent =
+                node == cluster.nodeId() ? connection.send(frame, requester) : forward(requests, node, frame, timeout);
         var response = await(node, sent, timeout);
         // the defaults of this response mean that the login has succeeded
         if (!response.hasRemaining() && call.api() == ApiKeys.SASL_AUTHENTICATE)

@@ -10,6 +10,7 @@ import io.millrace.http.PrometheusMetrics;
 import io.millrace.http.rest.RestApi;
 import io.millrace.http.schemas.SchemaApi;
 import io.millrace.http.sso.SingleSignOn;
+import io.millrace.model.system.Interruptions;
 import io.millrace.node.listener.KafkaListeners;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
@@ -91,6 +92,11 @@ public final class MonitoringServerStartup implements AutoCloseable {
     /// The TLS settings of the server; empty without TLS.
     public Optional<ListenerTls> tls() {
         return Optional.ofNullable(tls);
+    }
+
+    /// See [MonitoringServer#watch].
+    public void watch(Interruptions interruptions) {
+        var _ = serverFuture.thenAccept(server -> server.ifPresent(open -> open.watch(interruptions)));
     }
 
     /// Serves the REST API, as soon as the server is open.

@@ -41,9 +41,12 @@ public final class BlockedLoops {
     /// Starts to check the loops.
     ///
     /// @param stallReason which disk does not respond at the moment; empty if all respond
-    public static void watch(
+    /// @return whether clients are being disconnected; for the control loop
+    public static BooleanSupplier watch(
             EventLoopGroup loops, Supplier<Optional<String>> stallReason, BooleanSupplier hasOtherBrokers) {
-        loops.control().execute(new BlockedLoops(loops, stallReason, hasOtherBrokers)::check);
+        var watch = new BlockedLoops(loops, stallReason, hasOtherBrokers);
+        loops.control().execute(watch::check);
+        return () -> watch.wereBlocked;
     }
 
     private void check() {
