@@ -26,6 +26,7 @@ public final class DiskSpace {
     private static final long CHECK_INTERVAL_MS = 1_000;
     private static final long MIB = 1L << 20;
     private static final long MAX_MARGIN_BYTES = 16 * MIB;
+    private static final long MAX_WANTED_SPARE_BYTES = 16L << 30;
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
 
     private final Path dir;
@@ -91,6 +92,12 @@ public final class DiskSpace {
     /// What producers may still write, as of the last check: the free space without the reserve.
     public long spareBytes() {
         return Math.max(0, freeBytes - reserveBytes);
+    }
+
+    /// How much has to be freed so that producers are far from being refused: a tenth of the disk should be free
+    /// beyond the reserve, but at most [#MAX_WANTED_SPARE_BYTES]. The disk is short of space if this is above 0.
+    public long missingBytes() {
+        return Math.min(MAX_WANTED_SPARE_BYTES, totalBytes / 10) - (isFull ? 0 : spareBytes());
     }
 
     private void scheduleCheck() {

@@ -53,8 +53,13 @@ public interface RemoteReader {
         return false;
     }
 
-    /// Whether the store keeps a history of backups, and takes uploads now.
+    /// Whether the store is meant to keep a history of backups, also while it is down.
     default boolean keepsHistory() {
+        return false;
+    }
+
+    /// Whether uploads work, or are about to: a node pauses them while it checks or compares the store.
+    default boolean expectsUploads() {
         return false;
     }
 

@@ -12,12 +12,15 @@ import org.jspecify.annotations.Nullable;
 /// A leader does not know who reads its partition, so this applies to every tiered partition of a cluster that has
 /// had transactions. With a history of backups, all records are uploaded before their deletion, so that an
 /// operator can undo it.
+///
+/// Invariant: with a history, retention deletes records that the store lacks only if the disk is short of space.
 public final class RestorableInput {
 
-    /// After this time records are deleted without their upload, so that deletion works while the store is down.
+    /// After this time DeleteRecords goes on without the upload, because Kafka's clients expect it to work.
     private static final long MAX_WAIT_MS = 5_000;
 
-    /// Retention starts an upload at most this often, and waits for it for twice as long without any progress.
+    /// Retention starts an upload at most this often. On a disk that is short of space, it waits for that upload for
+    /// twice as long without any progress.
     private static final long RETENTION_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -47,7 +50,7 @@ public final class RestorableInput {
         awaitedEnd = Math.max(awaitedEnd, end);
         retentionUploadNs = null;
         long waitNs = TimeUnit.MILLISECONDS.toNanos(
-                keepsHistory() ? Math.max(timeoutMs / 2, MAX_WAIT_MS) : Math.min(timeoutMs / 2, MAX_WAIT_MS));
+                uploadsHistory() ? Math.max(timeoutMs / 2, MAX_WAIT_MS) : Math.min(timeoutMs / 2, MAX_WAIT_MS));
         var uploaded = new Promise<Boolean>();
         poll(end, replication.clock().monotonicNs() + waitNs, uploaded);
         return uploaded;
@@ -60,7 +63,12 @@ public final class RestorableInput {
     }
 
     private boolean isKept(long end) {
-        return end <= (keepsHistory() ? uploadedEnd() : deletionLimit());
+        return end <= (uploadsHistory() ? uploadedEnd() : deletionLimit());
+    }
+
+    /// Whether the history that the store is meant to keep would lack some of the stable records before `offset`.
+    public boolean isMissingInHistory(long offset) {
+        return keepsHistory() && Math.min(offset, partition.lastStableOffset()) > uploadedEnd();
     }
 
     /// Up to where retention may delete now, if it wants to delete the records before `offset`. Has the rest
@@ -79,7 +87,13 @@ public final class RestorableInput {
             seenRemoteEnd = partition.tiers().remote().endOffset();
             awaitedEnd = Math.max(awaitedEnd, offset);
         }
-        return nowNs - retentionUploadNs < 2 * RETENTION_INTERVAL_NS ? uploaded : offset;
+        boolean isAdvancing = uploadsHistory() && nowNs - retentionUploadNs < 2 * RETENTION_INTERVAL_NS;
+        return isAdvancing || partition.tiers().local().diskSpace().missingBytes() <= 0 ? uploaded : offset;
+    }
+
+    private boolean uploadsHistory() {
+        var store = replication.remoteReader();
+        return keepsHistory() && store != null && store.expectsUploads();
     }
 
     private boolean keepsHistory() {

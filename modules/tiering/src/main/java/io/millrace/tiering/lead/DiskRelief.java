@@ -15,10 +15,6 @@ import java.util.concurrent.TimeUnit;
 /// and whatever `local.retention.*` is. Belongs to one event loop.
 final class DiskRelief {
 
-    /// A tenth of a disk is kept free beyond its reserve, but at most this much.
-    private static final long MAX_SPARE_BYTES = 16L << 30;
-    private static final int SPARE_PART = 10;
-
     /// How long it takes until the space of a dropped segment shows as free.
     private static final long FREEING_NS = TimeUnit.SECONDS.toNanos(4);
 
@@ -33,17 +29,13 @@ final class DiskRelief {
     }
 
     static boolean needsSpace(DiskSpace disk) {
-        return missingBytes(disk) > 0;
+        return disk.missingBytes() > 0;
     }
 
     /// Whether a dormant replica has to wake, so that a segment of it can be deleted.
     static boolean canRelieve(DormantReplica replica) {
         return replica.tiers().hasUploadedSegment()
                 && needsSpace(replica.tiers().diskSpace());
-    }
-
-    private static long missingBytes(DiskSpace disk) {
-        return Math.min(MAX_SPARE_BYTES, disk.totalBytes() / SPARE_PART) - (disk.isFull() ? 0 : disk.spareBytes());
     }
 
     /// Each loop frees all that is missing, since it does not know what the other loops have.
@@ -59,7 +51,7 @@ final class DiskRelief {
         while (!candidates.isEmpty()) {
             var oldest = candidates.remove();
             var disk = oldest.partition().tiers().local().diskSpace();
-            if (freedBytes.getOrDefault(disk, 0L) >= missingBytes(disk)) continue;
+            if (freedBytes.getOrDefault(disk, 0L) >= disk.missingBytes()) continue;
             oldest.partition().tiers().dropOldestUploadedSegment();
             freedBytes.merge(disk, oldest.segment().sizeBytes(), Long::sum);
             recent.add(new Dropped(disk, oldest.segment().sizeBytes(), nowNs));

@@ -158,8 +158,13 @@ public final class StoreReader implements RemoteReader {
 
     @Override
     public boolean keepsHistory() {
-        return !access.config().history().isZero()
-                && (access.isStarting() || access.uploadProblem().isEmpty());
+        return !access.config().history().isZero();
+    }
+
+    @Override
+    public boolean expectsUploads() {
+        return access.isStarting()
+                || (access.check().status().isUsable() && !access.holds().isBehind());
     }
 
     @Override
