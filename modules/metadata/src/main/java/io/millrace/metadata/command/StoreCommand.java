@@ -34,6 +34,13 @@ public sealed interface StoreCommand extends ControllerCommand {
     /// Advances the [StoreClock]; see [StoreClock#merge].
     record AdvanceStoreClock(StoreClock clock) implements StoreCommand {}
 
+    /// The same, but refused unless the controller has the image from which the sender knows the time. A quorum
+    /// that has returned from a snapshot would, with this time, take its newer backups for old ones.
+    ///
+    /// @param forkId that of the image; a quorum begins a new fork when it returns
+    /// @param index  that of the image
+    record AdvanceStoreClockFrom(long forkId, long index, StoreClock clock) implements StoreCommand {}
+
     /// Group offsets and schemas are back, see [RemoteLogs#isRestoring].
     record CompleteRestore() implements StoreCommand {}
 

@@ -30,12 +30,13 @@ final class StoreRules {
     static ControllerResult decide(ClusterImage image, StoreCommand command) {
         if (!image.level().includes(ClusterLevel.OBJECT_STORAGE))
             return ControllerResult.refused(Errors.UNSUPPORTED_VERSION, "the upgrade of the cluster is not complete");
+        if (command instanceof StoreCommand.AdvanceStoreClockFrom(long forkId, long index, var _)
+                && (forkId != image.properties().forkId() || index > image.index()))
+            return ControllerResult.refused(Errors.INVALID_REQUEST, "the sender has other metadata than the quorum");
         var records = switch (command) {
             case UpdateRemoteLogs update -> update(image, update);
-            case AdvanceStoreClock(var clock) ->
-                image.remoteLogs().isRecovering()
-                        ? List.<MetadataRecord>of()
-                        : advance(image.remoteLogs().clock(), clock);
+            case AdvanceStoreClock(var clock) -> advance(image, clock);
+            case StoreCommand.AdvanceStoreClockFrom from -> advance(image, from.clock());
             case StoreCommand.CompleteRestore() ->
                 image.remoteLogs().isRestoring()
                         ? List.<MetadataRecord>of(new MetadataRecord.RestoringSet(false))
@@ -50,7 +51,9 @@ final class StoreRules {
         return new ControllerResult(records, new ControllerResponse.Done());
     }
 
-    private static List<MetadataRecord> advance(StoreClock before, StoreClock proposed) {
+    private static List<MetadataRecord> advance(ClusterImage image, StoreClock proposed) {
+        if (image.remoteLogs().isRecovering()) return List.of();
+        var before = image.remoteLogs().clock();
         var after = before.merge(proposed);
         return after.equals(before) ? List.of() : List.of(new StoreClockSet(after));
     }

@@ -104,7 +104,11 @@ public enum ClusterLevel {
     /// the groups that had offsets, which older releases would take for running groups. `retention.consumers`
     /// deletes the records that a view hides, after which older releases would make its consumers reset.
     /// All brokers obey `manifest.settings`.
-    PAUSED_FETCHES(25);
+    PAUSED_FETCHES(25),
+
+    /// The controller advances the [StoreClock] only if it has the metadata that the sender has. Older releases
+    /// cannot read that command.
+    CHECKED_STORE_CLOCK(26);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -135,7 +139,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = PAUSED_FETCHES;
+    public static final ClusterLevel NEWEST = CHECKED_STORE_CLOCK;
 
     private static final List<ClusterLevel> ALL = List.of(values());
 

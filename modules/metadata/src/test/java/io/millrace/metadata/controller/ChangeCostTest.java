@@ -36,6 +36,7 @@ import io.millrace.metadata.command.ControllerCommand;
 import io.millrace.metadata.command.LoginCommand.AddOwnerGroups;
 import io.millrace.metadata.command.LoginCommand.RevokeSession;
 import io.millrace.metadata.command.StoreCommand.AdvanceStoreClock;
+import io.millrace.metadata.command.StoreCommand.AdvanceStoreClockFrom;
 import io.millrace.metadata.command.StoreCommand.RemoteLogChange;
 import io.millrace.metadata.command.StoreCommand.UpdateRemoteLogs;
 import io.millrace.metadata.command.TopicCommand.CreatePartitions;
@@ -259,6 +260,7 @@ class ChangeCostTest {
         return List.of(
                 decided("change a remote log", new UpdateRemoteLogs(1, List.of(upload))),
                 decided("advance the clock", new AdvanceStoreClock(new StoreClock(1, 0, 0))),
+                decided("advance the clock from an image", new AdvanceStoreClockFrom(0, 0, new StoreClock(1, 0, 0))),
                 applied(new TopicFollowed(PLAIN)),
                 applied(new BackupAwaited(PLAIN, true)),
                 applied(new RestoringSet(true)),

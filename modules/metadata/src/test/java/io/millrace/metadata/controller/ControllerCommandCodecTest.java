@@ -274,6 +274,7 @@ class ControllerCommandCodecTest {
                             List.of(TestController.topic("dlq.a", 1, 1)), new CreationDefaults(1, -1), 7, false)),
             new ReportScannedDeadLetters(ID, 3, List.of("orders")),
             new StoreCommand.AdvanceStoreClock(new StoreClock(3, 2, 1)),
+            new StoreCommand.AdvanceStoreClockFrom(5, 4, new StoreClock(3, 2, 1)),
             new StoreCommand.CompleteRestore(),
             new StoreCommand.SkipIds(1, 2, 3),
             new StoreCommand.AdoptTopics(List.of(new MetadataRecord.TopicTombstone(ID))),

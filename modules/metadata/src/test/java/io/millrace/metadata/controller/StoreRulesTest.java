@@ -110,6 +110,22 @@ class StoreRulesTest {
     }
 
     @Test
+    void theClockIsAdvancedOnlyFromAnImageThatTheControllerHas() {
+        long fork = cluster.image().properties().forkId();
+        long index = cluster.image().index();
+        var clock = new StoreClock(9, 5, 100);
+        for (var foreign : List.of(
+                new StoreCommand.AdvanceStoreClockFrom(fork + 1, index, clock),
+                new StoreCommand.AdvanceStoreClockFrom(fork, index + 1, clock))) {
+            var result = cluster.decide(foreign);
+            assertInstanceOf(ControllerResponse.Refused.class, result.response());
+            assertEquals(List.of(), result.records());
+        }
+        cluster.execute(new StoreCommand.AdvanceStoreClockFrom(fork, index, clock));
+        assertEquals(clock, cluster.image().remoteLogs().clock());
+    }
+
+    @Test
     void aClusterBelowTheFeatureLevelWritesNoRecordOfTheStore() {
         cluster.apply(List.of(new MetadataRecord.FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.QUEUES.number())));
         var result = cluster.decide(new StoreCommand.AdvanceStoreClock(new StoreClock(1, 0, 0)));

@@ -47,6 +47,7 @@ class ClusterLevelTest {
         assertEquals(23, ClusterLevel.UNDO.number());
         assertEquals(24, ClusterLevel.SPLITS.number());
         assertEquals(25, ClusterLevel.PAUSED_FETCHES.number());
+        assertEquals(26, ClusterLevel.CHECKED_STORE_CLOCK.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 

@@ -4,8 +4,10 @@ import io.millrace.metadata.command.ControllerCommand;
 import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.StoreClock;
+import io.millrace.model.Failure;
 import io.millrace.model.Promise;
 import io.millrace.model.Result;
 import io.millrace.model.RetryDelay;
@@ -113,6 +115,22 @@ public final class StoreAccess {
     /// Completes when this loop's image has everything that the controller had decided before the call.
     public Task<ClusterImage> latestImage() {
         return submit(new StoreCommand.AdvanceStoreClock(StoreClock.NONE));
+    }
+
+    /// Advances the [StoreClock], unless the quorum has returned from a snapshot: with this time, it would take its
+    /// newer backups for old ones. That may happen while the command is under way, so the controller checks it too.
+    public Task<?> advanceClock(StoreClock clock) {
+        var peers = context.peers();
+        return latestImage()
+                .require(
+                        _ -> peers.mayAcknowledge(Long.MAX_VALUE) && peers.isImageChecked(),
+                        Failure.Kind.REFUSED,
+                        "this node has no contact with the quorum, or has not compared its metadata yet")
+                .then(image -> submit(
+                        image.level().includes(ClusterLevel.CHECKED_STORE_CLOCK)
+                                ? new StoreCommand.AdvanceStoreClockFrom(
+                                        image.properties().forkId(), image.index(), clock)
+                                : new StoreCommand.AdvanceStoreClock(clock)));
     }
 
     /// Has the controller decide a command. Succeeds when this loop's image has the outcome.

@@ -248,17 +248,10 @@ public final class Backups {
         });
     }
 
-    /// A command that fails is made up for by the next tick. It must not reach a quorum that has returned from a
-    /// snapshot: with this time, that would take its newer backups for old ones.
+    /// A command that fails is made up for by the next tick.
     private void advance(StoreClock clock) {
         if (clock.equals(StoreClock.NONE)) return;
-        var peers = access.context().peers();
-        access.latestImage()
-                .require(
-                        _ -> peers.mayAcknowledge(Long.MAX_VALUE) && peers.isImageChecked(),
-                        Failure.Kind.REFUSED,
-                        "this node has no contact with the quorum, or has not compared its metadata yet")
-                .then(_ -> access.submit(new StoreCommand.AdvanceStoreClock(clock)))
+        access.advanceClock(clock)
                 .onFailure(failure -> LOG.debug("the clock of the store was not advanced: {}", failure.message()));
     }
 

@@ -5,14 +5,25 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.controller.Controller;
+import io.millrace.metadata.controller.ControllerResult;
+import io.millrace.metadata.controller.KafkaConfigSchema;
+import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
+import io.millrace.net.Loop;
 import io.millrace.node.partition.BrokerRuntime;
+import io.millrace.replica.context.Peers;
+import io.millrace.replica.context.ShardContext;
 import io.millrace.request.Access;
+import io.millrace.rpc.BrokerClient;
+import io.millrace.rpc.replication.LeaderEndpoint;
 import io.millrace.sim.store.StoreFault;
 import io.millrace.sim.store.StoreRequest;
 import io.millrace.tiering.access.Hold;
@@ -25,6 +36,7 @@ import io.millrace.tiering.backup.Backups;
 import io.millrace.tiering.lead.ShardTiering;
 import io.millrace.tiering.report.StorageQueries;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -108,19 +120,19 @@ class StoreAfterStartTest {
         assertInstanceOf(StorageAnswer.Discarded.class, answer, answer::toString);
     }
 
-    /// Otherwise retention and DeleteRecords would not wait for the upload.
+    /// Otherwise DeleteRecords would not wait for the upload.
     @Test
-    void theHistoryCountsUntilTheFirstCheckFails() {
+    void uploadsAreExpectedUntilTheFirstCheckFails() {
         var cluster = startWithHistory(inChecksOf(2, StoreFault.DROPPED));
         cluster.createTopic("orders");
         var reader = tieringOf(cluster, 2).reader();
 
-        assertTrue(reader.keepsHistory());
-        cluster.await("the check fails", () -> !reader.keepsHistory());
+        assertTrue(reader.expectsUploads());
+        cluster.await("the check fails", () -> !reader.expectsUploads());
     }
 
     @Test
-    void theHistoryCountsWhileDeletionsAreHeld() {
+    void uploadsAreExpectedWhileDeletionsAreHeld() {
         var cluster = startWithHistory(inFirstComparisonsOf(2));
         cluster.createTopic("orders");
         var access = tieringOf(cluster, 2).context().access();
@@ -131,7 +143,7 @@ class StoreAfterStartTest {
         access.holds().onListed(access.holds().all(), List.of(new Hold(Hold.Reason.MISSING, partition)));
 
         assertFalse(access.holds().isCurrent());
-        assertTrue(tieringOf(cluster, 2).reader().keepsHistory());
+        assertTrue(tieringOf(cluster, 2).reader().expectsUploads());
     }
 
     /// A node that restores its cluster checks the store only afterwards.
@@ -148,6 +160,67 @@ class StoreAfterStartTest {
         cluster.runFor(100);
 
         assertTrue(access.isStarting());
+    }
+
+    /// The quorum returns from a snapshot after the node has checked it, and before the command arrives.
+    @Test
+    void theClockDoesNotReachAQuorumThatHasGoneBackMeanwhile() {
+        var cluster = new TieredCluster();
+        var snapshot = cluster.nodes.image();
+        cluster.runFor(2_000);
+        var node = tieringOf(cluster, 1).context().access();
+        var own = node.context();
+        var controller = new Controller(new KafkaConfigSchema());
+        var decided = new ArrayList<ControllerResult>();
+        var peers = new Peers() {
+            private boolean isChecked;
+
+            @Override
+            public Promise<ControllerResponse> sendCommand(ControllerCommand command, Loop loop) {
+                if (!isChecked) return own.peers().sendCommand(command, loop);
+                decided.add(controller.decide(snapshot, command, 0));
+                return Promise.completed(decided.getLast().response());
+            }
+
+            @Override
+            public boolean mayAcknowledge(long index) {
+                isChecked = true;
+                return true;
+            }
+
+            @Override
+            public boolean isLost(int id) {
+                return false;
+            }
+
+            @Override
+            public LeaderEndpoint leaderEndpoint(int id, Loop loop, String purpose) {
+                return own.peers().leaderEndpoint(id, loop, purpose);
+            }
+
+            @Override
+            public BrokerClient brokerClient(int id, Loop loop, String purpose) {
+                return own.peers().brokerClient(id, loop, purpose);
+            }
+        };
+        var context = new ShardContext(
+                own.nodeId(),
+                own.incarnation(),
+                own.logDirectories(),
+                own.codecs(),
+                own.clock(),
+                own.metrics(),
+                own.topicValues(),
+                own.serverValues(),
+                peers);
+        var access = new StoreAccess(node.shard(), context, node.store(), node.check(), node.holds(), node.config(), 1);
+
+        node.loop()
+                .execute(() -> access.advanceClock(new StoreClock(node.time().nowMs(), 0, 0))
+                        .thenAccept(_ -> {}));
+
+        cluster.await("the command arrives", () -> !decided.isEmpty());
+        assertEquals(List.of(), decided.getFirst().records());
     }
 
     private static TieredCluster startWithHistory(Function<StoreRequest, StoreFault> faults) {

@@ -156,6 +156,7 @@ public final class ControllerCommandCodec {
             case TopicCommand.ChangeSplit _ -> ClusterLevel.SPLITS;
             case LoginCommand.CreateTokenWithGroups _, LoginCommand.AddOwnerGroups _, LoginCommand.RevokeSession _ ->
                 ClusterLevel.STORED_LOGINS;
+            case StoreCommand.AdvanceStoreClockFrom _ -> ClusterLevel.CHECKED_STORE_CLOCK;
         };
     }
 
@@ -295,6 +296,12 @@ public final class ControllerCommandCodec {
             case AdvanceStoreClock(var clock) -> {
                 RemoteLogCodec.write(clock, out);
                 yield 43;
+            }
+            case StoreCommand.AdvanceStoreClockFrom(long forkId, long index, var clock) -> {
+                out.number(forkId);
+                out.number(index);
+                RemoteLogCodec.write(clock, out);
+                yield 92;
             }
             case StoreCommand.CompleteRestore() -> 44;
             case StoreCommand.FollowTopics(var source) -> {
@@ -464,6 +471,8 @@ public final class ControllerCommandCodec {
             case 35 -> new ElectByLogs(in.list(() -> CommandValueCodecs.comparedLogs(in)));
             case 42 -> new UpdateRemoteLogs(in.number(), in.list(() -> CommandValueCodecs.remoteLogChange(in)));
             case 43 -> new AdvanceStoreClock(RemoteLogCodec.clock(in));
+            case 92 ->
+                new StoreCommand.AdvanceStoreClockFrom(in.longNumber(), in.longNumber(), RemoteLogCodec.clock(in));
             case 70 -> new TopicCommand.ReserveTopic(createTopics(in));
             case 71 -> new TopicCommand.FillTopic(in.uuid(), MetadataRecordCodec.decode(in.bytes()));
             case 84 ->
