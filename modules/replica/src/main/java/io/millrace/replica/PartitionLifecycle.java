@@ -339,7 +339,8 @@ final class PartitionLifecycle {
     private void truncateOrRestart(Partition partition, Follower.Action action) {
         var slot = slotOf(partition);
         if (slot == null) return;
-        BlockingOperation operation = switch (action) {
+        var givenUp = replication.truncationGuard().givenUpFrom(partition);
+        BlockingOperation truncation = switch (action) {
             case Follower.Action.Truncate(long end) ->
                 saving(new Removal.Truncation(partition), end, log -> log.truncateTo(end));
             case Follower.Action.Restart(long start, var producers) ->
@@ -350,6 +351,10 @@ final class PartitionLifecycle {
             case Follower.Action.StartAnew _ -> Log::startAnew;
             case Follower.Action.SkipTo(long start) -> log -> skipTo(log, start);
             case Follower.Action.Continue _, Follower.Action.Backoff _ -> _ -> {};
+        };
+        BlockingOperation operation = log -> {
+            if (givenUp.isPresent()) TruncationGuard.saveGivenUp(log, givenUp.getAsLong());
+            truncation.run(log);
         };
         suspend(slot, partition, Errors.NOT_LEADER_OR_FOLLOWER);
         context.logDirectories().runBlocking(partition.log(), operation, loop, opened -> {

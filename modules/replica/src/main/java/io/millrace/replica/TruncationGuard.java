@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Invariant: a replica truncates below its high watermark only if the metadata says that records were given up.
 /// Otherwise the leader has lost records. If it has committed nothing in their place, the controller compares the
 /// logs, and elects this replica. If it has, the logs are in conflict: this replica keeps its records, and stays
-/// out of sync.
+/// out of sync. Records that were given up are saved in a file before they are truncated.
 final class TruncationGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(TruncationGuard.class);
@@ -45,6 +46,10 @@ final class TruncationGuard {
     private final Map<Partition, Integer> disputed = new HashMap<>();
 
     private final Set<Partition> conflicts = new HashSet<>();
+
+    /// The offsets from which on the next truncation of a partition removes records that were given up.
+    private final Map<Partition, Long> givenUp = new HashMap<>();
+
     private boolean isRequestInFlight;
 
     /// @param image supplies the current metadata image
@@ -56,6 +61,26 @@ final class TruncationGuard {
 
     /// Whether a follower may remove its records from `end` on. If not, it has to ask again later.
     boolean allows(Partition partition, long end, long leaderHighWatermark) {
+        boolean isAllowed = decide(partition, end, leaderHighWatermark);
+        // after a crash, records above the stored high watermark may have been acknowledged too
+        boolean mayBeCommitted = canCompareLogs() || end < committedEnd(partition);
+        if (isAllowed && mayBeCommitted && isGivenUp(partition) && !isMirror(image.get(), partition))
+            givenUp.put(partition, Math.max(end, partition.log().startOffset()));
+        return isAllowed;
+    }
+
+    /// The offset from which on the truncation that was last allowed removes records that were given up.
+    OptionalLong givenUpFrom(Partition partition) {
+        var first = givenUp.get(partition);
+        return first == null || first >= partition.logEndOffset() ? OptionalLong.empty() : OptionalLong.of(first);
+    }
+
+    /// The records of a mirror are at its source. Those that its rewind gives up are saved in another topic.
+    static boolean isMirror(ClusterImage image, Replica replica) {
+        return image.links().mirror(replica.id().topicId()) != null;
+    }
+
+    private boolean decide(Partition partition, long end, long leaderHighWatermark) {
         // These acknowledgements may be of offsets that other records have now. Without them, records only come again.
         if (hasMissedComparison(partition) && partition.topic().equals(TopicNameRules.SHARE_GROUP_STATE)) return true;
         boolean isCommitted = end < committedEnd(partition);
@@ -93,6 +118,13 @@ final class TruncationGuard {
                 partition {}: its leader was elected without this node, and lacks the records from offset {} on. \
                 They may have been acknowledged if another node has an older disk, so they are saved in {}. Read \
                 the file with `millrace log dump --records`, and delete it""", log.name(), end, log.saveFrom(end));
+    }
+
+    /// Saves the end of a log from [#givenUpFrom] on. Runs on a file thread.
+    static void saveGivenUp(Log log, long first) throws IOException {
+        LOG.warn("""
+                partition {}: the records from offset {} on were given up while this node was away, and are saved in \
+                {}. Read the file with `millrace log dump --records`, and delete it""", log.name(), first, log.saveFrom(first));
     }
 
     /// At lower feature levels, the only sign of an unclean election is that the replica is not eligible any more.
@@ -175,6 +207,7 @@ final class TruncationGuard {
     void forget(Partition partition) {
         unsent.remove(partition);
         disputed.remove(partition);
+        givenUp.remove(partition);
         if (conflicts.remove(partition)) context.metrics().remove(CONFLICT_METRIC, labels(partition));
     }
 

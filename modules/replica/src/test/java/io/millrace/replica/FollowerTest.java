@@ -3,6 +3,7 @@ package io.millrace.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.command.ControllerResponse.AlteredIsr;
 import io.millrace.metadata.command.ControllerResponse.IsrAltered;
@@ -248,6 +249,41 @@ class FollowerTest extends ReplicationTest {
                 batch, ByteBuffer.wrap(Files.readAllBytes(dir.resolve("orders-0/00000000000000000000-3.truncated"))));
     }
 
+    /// After a crash, the high watermark may be below acknowledged records.
+    @ParameterizedTest
+    @ValueSource(longs = {3, 6})
+    void recordsThatWereGivenUpAreSavedBeforeTheTruncation(long highWatermark) throws IOException {
+        fetched(batch(0, 1), 3, 0);
+        var batch = batch(3, 1);
+        fetched(batch.duplicate(), highWatermark, 0);
+        leadsAlone(2, new Verification(List.of(), List.of(), 2));
+        diverged(1, 3);
+        assertEquals(3, partition().logEndOffset());
+        assertEquals(
+                batch, ByteBuffer.wrap(Files.readAllBytes(dir.resolve("orders-0/00000000000000000003-6.truncated"))));
+    }
+
+    @Test
+    void recordsThatWereGivenUpAreSavedBeforeTheLogBeginsAnew() throws IOException {
+        fetched(batch(0, 1), 3, 0);
+        fetched(batch(3, 1), 6, 3);
+        leadsAlone(2, new Verification(List.of(), List.of(), 2));
+        diverged(1, 0);
+        assertTrue(partition().logEndOffset() <= 3);
+        assertTrue(Files.size(dir.resolve("orders-0/00000000000000000003-6.truncated")) > 0);
+    }
+
+    @Test
+    void aReplicaWhosePartitionHasStartedOverElsewhereIsSetAside() throws IOException {
+        var batch = batch(0, 1);
+        fetched(batch.duplicate(), 3, 0);
+        fixture.change(new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.VERIFIED_REPLICAS.number()));
+        var anew = new PartitionState(List.of(2, 3), List.of(2, 3), List.of(), 2, 2, 2).asUnclean(ClusterLevel.NEWEST);
+        fixture.change(new PartitionChanged(ReplicaFixture.ORDERS, 0, anew));
+        fixture.runUntilIdle();
+        assertSetAside(batch);
+    }
+
     /// The quorum may have lost the assignment of this replica, instead of moving it.
     @Test
     void aReplicaThatIsRemovedAfterASkipIsSetAside() throws IOException {
@@ -256,7 +292,10 @@ class FollowerTest extends ReplicationTest {
         var moved = new PartitionState(List.of(2), List.of(2), List.of(), 2, 101, 2);
         fixture.change(new PartitionChanged(ReplicaFixture.ORDERS, 0, moved));
         fixture.runUntilIdle();
+        assertSetAside(batch);
+    }
 
+    private void assertSetAside(ByteBuffer batch) throws IOException {
         try (var strays = Files.newDirectoryStream(dir, "orders-0.*-stray")) {
             var segment = strays.iterator().next().resolve("00000000000000000000.log");
             assertEquals(batch, ByteBuffer.wrap(Files.readAllBytes(segment)));

@@ -1,10 +1,14 @@
 package io.millrace.node.partition;
 
+import io.millrace.disk.Disk;
+import io.millrace.log.EpochHistory;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.StoredPartition;
+import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionName;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,8 +75,12 @@ final class StrayPartitions {
                 var kept = new ArrayList<StoredPartition>();
                 for (var stray : strays) {
                     if (newImage.wasDeleted(stray.topicId())) delete(logDirectory, stray);
-                    else if (exists(stray, newImage)) onAssignedElsewhere.accept(stray);
-                    else kept.add(stray);
+                    else if (!exists(stray, newImage)) kept.add(stray);
+                    else {
+                        if (mayHaveGivenUpRecords(logDirectory.disk(), stray, newImage))
+                            logDirectory.strays().markConflictSoon(new PartitionName(stray.topic(), stray.partition()));
+                        onAssignedElsewhere.accept(stray);
+                    }
                 }
                 if (!kept.isEmpty()) LOG.warn(warning(kept));
                 kept.forEach(stray -> logDirectory.strays().count(stray.dir()));
@@ -85,6 +93,20 @@ final class StrayPartitions {
                 LOG.warn("{} could not be searched for stray partitions", logDirectory.dir(), e);
             }
         });
+    }
+
+    /// Whether records of the partition were given up after the last leader epoch of this replica. The file of its
+    /// epochs may lag behind or be missing, which only keeps more.
+    private static boolean mayHaveGivenUpRecords(Disk disk, StoredPartition stored, ClusterImage image) {
+        var state = image.partition(new PartitionId(stored.topicId(), stored.partition()));
+        if (state.filter(each -> each.verification().uncleanEpoch() >= 0).isEmpty()) return false;
+        var file = stored.dir().resolve(LogFileNames.LEADER_EPOCH_CHECKPOINT);
+        try {
+            return state.orElseThrow().supersedes(EpochHistory.read(disk, file).latest());
+        } catch (IOException e) {
+            LOG.debug("the leader epochs in {} are unknown", file, e);
+            return true;
+        }
     }
 
     /// The partitions in `image` whose directory is missing or unreadable, but which have records in the write-ahead

@@ -21,6 +21,7 @@ import io.millrace.log.directory.StoredPartition;
 import io.millrace.logdir.PartitionMetadataFile;
 import io.millrace.logdir.PartitionName;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
@@ -44,6 +45,7 @@ import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Partition directories that the cluster does not assign to this node.
@@ -84,6 +86,33 @@ class StrayPartitionsTest {
                 StrayPartitions.warning(two));
         var many = IntStream.range(0, 12).mapToObj(i -> found(i, ORDERS)).toList();
         assertEquals(true, StrayPartitions.warning(many).contains("/data/orders-9 and 2 more. The cluster"));
+    }
+
+    /// The partition has started over on node 8 in leader epoch 5, while this node was down.
+    @ParameterizedTest
+    @CsvSource({"4, 1", "5, 0"})
+    void aMovedPartitionIsSetAsideIfItsRecordsWereGivenUp(int lastEpoch, long strays, @TempDir Path dir)
+            throws Exception {
+        try (var folder = folder(dir)) {
+            make(folder, "orders", ORDERS);
+        }
+        Files.writeString(dir.resolve("orders-0/leader-epoch-checkpoint"), "0\n1\n%d 0\n".formatted(lastEpoch));
+        var anew = new PartitionState(List.of(8), List.of(8), List.of(), 8, 5, 5).asUnclean(ClusterLevel.NEWEST);
+        var image = IMAGE.after(List.of(new PartitionChanged(ORDERS, 0, anew)), 2);
+        try (var folder = folder(dir)) {
+            var directories = LogDirectories.of(folder);
+            var moved = new LinkedBlockingQueue<StoredPartition>();
+            StrayPartitions.cleanUp(directories, () -> image, NODE, moved::add, _ -> {});
+            assertTimeoutPreemptively(Duration.ofSeconds(30), () -> {
+                directories.delete(new PartitionId(ORDERS, moved.take().partition()), "orders");
+                while (Files.exists(dir.resolve("orders-0"))) LockSupport.parkNanos(1_000_000);
+            });
+        }
+        try (var files = Files.list(dir)) {
+            assertEquals(
+                    strays,
+                    files.filter(file -> file.toString().endsWith("-stray")).count());
+        }
     }
 
     /// The node stopped after the topic was deleted, but before its partition directory was.
