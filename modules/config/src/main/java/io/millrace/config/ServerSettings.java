@@ -76,6 +76,11 @@ public final class ServerSettings {
             .doc("Whether other machines may reach listeners that have no encryption or no access control.");
 
     /// Not a Kafka setting.
+    public static final ConfigKey<Boolean> VOLATILE_DATA_OK = ConfigKey.ofBoolean("volatile.data.ok", false)
+            .doc("Whether a node that other machines reach may keep its data where it is not durable: on tmpfs, in"
+                    + " the overlay of a container, or on a file system with nobarrier.");
+
+    /// Not a Kafka setting.
     public static final ConfigKey<List<String>> CERTIFICATE_HOSTS = ConfigKey.ofList("certificate.hosts", "")
             .doc("Further host names and addresses of this node, such as that of a load balancer, for the certificate "
                     + "that it issues to itself.");
@@ -381,6 +386,7 @@ public final class ServerSettings {
                             PROTOCOL_MAP,
                             CONTROLLER_LISTENERS,
                             INSECURE_OK,
+                            VOLATILE_DATA_OK,
                             CERTIFICATE_HOSTS,
                             HTTP_LISTEN,
                             HTTP_INSECURE_OK,

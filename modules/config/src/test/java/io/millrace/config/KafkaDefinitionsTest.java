@@ -150,6 +150,7 @@ class KafkaDefinitionsTest {
                         "sasl.oauthbearer.fallback.claim.name",
                         "authorizer.groups.claim",
                         "insecure.ok",
+                        "volatile.data.ok",
                         "leader.replication.throttled.rate",
                         "leadership.allowed",
                         "link.iam.brokers",

@@ -6,9 +6,11 @@ import io.millrace.node.restore.RestoreOptions;
 import io.millrace.node.startup.CloseableStack;
 import io.millrace.node.startup.FullDiskExplanation;
 import io.millrace.node.startup.NodeConfig;
+import io.millrace.node.startup.ProductionChecklist;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.ratis.RatisStorage;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,6 +50,7 @@ final class NodeServer implements AutoCloseable {
             Map<String, String> texts, JoinOptions joinOptions, RestoreOptions restoreOptions, Clock clock)
             throws StartupException, InterruptedException {
         var config = NodeConfig.of(texts);
+        ProductionChecklist.requireDurableData(config, Path.of("/proc"));
         try {
             RatisStorage.requireDurableFiles();
         } catch (IOException e) {

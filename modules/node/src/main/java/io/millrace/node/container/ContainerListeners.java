@@ -81,8 +81,11 @@ final class ContainerListeners {
                     draft.text(ADVERTISED)
                             .replace("://:", "://" + container.hostName().get() + ":"));
         boolean isSecure = forClients().stream().allMatch(listener -> listener.protocol() == Protocol.SASL_SSL);
-        if (!isSecure && container.flag(insecureVariable()).orElse(true))
+        if (!isSecure && container.flag(insecureVariable()).orElse(true)) {
             draft.setDefault(ServerSettings.INSECURE_OK.name(), "true");
+            // Testcontainers and the services of CI jobs have such listeners, and often no disk
+            draft.setDefault(ServerSettings.VOLATILE_DATA_OK.name(), "true");
+        }
         restoreListenerNames();
     }
 

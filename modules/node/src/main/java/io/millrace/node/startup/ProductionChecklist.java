@@ -1,6 +1,7 @@
 package io.millrace.node.startup;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.millrace.config.ServerSettings;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -13,7 +14,8 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares the machine with docs/operate/production.md. It only warns: a node starts on any machine.
+/// Compares the machine with docs/operate/production.md. A node refuses a data directory that cannot be durable,
+/// and warns of everything else.
 ///
 /// @param proc        where Linux has its `/proc`
 /// @param openFiles   the limit of the process; 0 if unknown
@@ -31,6 +33,24 @@ public record ProductionChecklist(Path proc, long openFiles, long heapBytes, lon
     @FunctionalInterface
     private interface Check {
         Optional<String> findProblem() throws IOException;
+    }
+
+    /// Refuses a log directory that cannot be durable, unless the node is for development or `volatile.data.ok` is
+    /// set. Changes nothing.
+    ///
+    /// @param proc where Linux has its `/proc`
+    public static void requireDurableData(NodeConfig config, Path proc) throws StartupException {
+        if (config.listeners().isLoopbackOnly() || config.values().get(ServerSettings.VOLATILE_DATA_OK)) return;
+        for (var dir : config.logDirs()) {
+            try {
+                var problem = mountOf(dir, proc).findLoss(dir);
+                if (problem.isPresent())
+                    throw StartupException.usage("%s. If the records may be lost, set %s=true"
+                            .formatted(problem.get(), ServerSettings.VOLATILE_DATA_OK.name()));
+            } catch (IOException e) {
+                LOG.debug("the file system of {} is unknown, which the checklist reports", dir, e);
+            }
+        }
     }
 
     /// Logs what is wrong, unless the node is for development: only its own machine can reach it.
@@ -72,32 +92,44 @@ public record ProductionChecklist(Path proc, long openFiles, long heapBytes, lon
     }
 
     private Optional<String> checkFileSystem(Path dir) throws IOException {
-        var mount = mountOf(dir.toRealPath());
-        var where = dir + " is on " + mount.type();
-        return switch (mount.type()) {
-            case "ext4", "xfs" ->
-                mount.options().contains("nobarrier")
-                        ? Optional.of(
-                                where
-                                        + " with nobarrier, so a power failure can lose acknowledged records: remove that mount option")
-                        : Optional.empty();
-            case "tmpfs", "ramfs" -> Optional.of(where + ", so a reboot loses all records: use a disk");
-            case "overlay" -> Optional.of(where + ", so the records are deleted with the container: mount a volume");
-            default -> Optional.of(where + ", where durability is untested: use ext4 or XFS");
-        };
+        var mount = mountOf(dir, proc);
+        return mount.findLoss(dir)
+                .or(() -> mount.type().equals("ext4") || mount.type().equals("xfs")
+                        ? Optional.empty()
+                        : Optional.of("%s is on %s, where durability is untested: use ext4 or XFS"
+                                .formatted(dir, mount.type())));
     }
 
-    private record Mount(String type, List<String> options) {}
+    private record Mount(String type, List<String> options) {
 
-    /// The innermost mount above a directory; of two mounts at one place, the later.
-    private Mount mountOf(Path dir) throws IOException {
+        /// How acknowledged records in a directory of this mount are lost, with the remedy.
+        Optional<String> findLoss(Path dir) {
+            var where = dir + " is on " + type;
+            return switch (type) {
+                case "tmpfs", "ramfs" -> Optional.of(where + ", so a reboot loses all records: use a disk");
+                case "overlay" ->
+                    Optional.of(where + ", so the records are deleted with the container: mount a volume");
+                default ->
+                    options.contains("nobarrier")
+                            ? Optional.of(
+                                    where
+                                            + " with nobarrier, so a power failure can lose acknowledged records: remove that mount option")
+                            : Optional.empty();
+            };
+        }
+    }
+
+    /// The innermost mount above a directory, which need not exist yet; of two mounts at one place, the later.
+    private static Mount mountOf(Path dir, Path proc) throws IOException {
+        var existing = dir.toAbsolutePath();
+        while (Files.notExists(existing)) existing = existing.resolve("..").normalize();
         var mounts = new HashMap<String, Mount>();
         for (var line : Files.readAllLines(proc.resolve("self/mounts"))) {
             var fields = line.split(" ", -1); // device, directory, type, options
             if (fields.length > 3)
                 mounts.put(fields[1].replace("\\040", " "), new Mount(fields[2], List.of(fields[3].split(",", -1))));
         }
-        for (var parent = dir; parent != null; parent = parent.getParent()) {
+        for (var parent = existing.toRealPath(); parent != null; parent = parent.getParent()) {
             var mount = mounts.get(parent.toString());
             if (mount != null) return mount;
         }

@@ -41,6 +41,13 @@ class ContainerSecurityTest {
         assertEquals("SASL_SSL://0.0.0.0:9092", settings.get("listeners"));
         assertEquals("SASL_SSL://localhost:9092", settings.get("advertised.listeners"));
         assertFalse(settings.containsKey("insecure.ok"));
+        assertFalse(settings.containsKey("volatile.data.ok"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {OPEN, SASL, "MILLRACE_INSECURE=true"})
+    void aTestContainerNeedsNoDurableDisk(String variable) throws Exception {
+        assertEquals("true", container.settings(variable).get("volatile.data.ok"));
     }
 
     @ParameterizedTest

@@ -1,18 +1,21 @@
 package io.millrace.node.startup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProductionChecklistTest {
 
@@ -59,6 +62,39 @@ class ProductionChecklistTest {
                 "self/mounts",
                 "x %s %s 0 0\n/dev/vda / ext4 rw 0 0".formatted(data.toString().replace(" ", "\\040"), mount));
         assertOnly(expected, problems(20_000, GIB));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tmpfs rw", "ramfs rw", "overlay rw", "ext4 rw,nobarrier", "btrfs rw,nobarrier"})
+    void aNodeForANetworkRefusesADirectoryThatCannotBeDurable(String mount) throws Exception {
+        write("self/mounts", "x / %s 0 0".formatted(mount));
+        var refusal = assertThrows(StartupException.class, () -> start("0.0.0.0", false));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("volatile.data.ok=true"), refusal::toString);
+        start("0.0.0.0", true);
+        start("127.0.0.1", false);
+    }
+
+    @Test
+    void anUntestedOrUnknownFileSystemIsNotRefused() throws Exception {
+        write("self/mounts", "x / zfs rw 0 0");
+        start("0.0.0.0", false);
+        Files.delete(proc.resolve("self/mounts"));
+        start("0.0.0.0", false);
+    }
+
+    private void start(String host, boolean isVolatileOk) throws StartupException {
+        var config = NodeConfig.of(Map.of(
+                "listeners",
+                "PLAINTEXT://" + host + ":9092",
+                "advertised.listeners",
+                "PLAINTEXT://127.0.0.1:9092",
+                "insecure.ok",
+                "true",
+                "log.dirs",
+                data.resolve("not/created/yet").toString(),
+                "volatile.data.ok",
+                Boolean.toString(isVolatileOk)));
+        ProductionChecklist.requireDurableData(config, proc);
     }
 
     @Test
