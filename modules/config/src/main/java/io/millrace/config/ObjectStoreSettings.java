@@ -95,18 +95,17 @@ public final class ObjectStoreSettings {
                     + " still use it.");
 
     public static final ConfigKey<Duration> BACKUP_RETENTION = ConfigKey.ofMillis(
-                    "object.store.backup.retention.ms", Duration.ZERO)
+                    "object.store.backup.retention.ms", Duration.ofDays(1))
             .allow(
                     v -> !v.isNegative() && v.compareTo(MAX_TIME) <= 0,
                     "between 0 and 31536000000 (a year) milliseconds")
-            .doc(
-                    "How far back a restore can go: deleted records and topics stay in the store for this much longer. A day"
-                            + " (86400000) is recommended. It must be the same on all nodes.");
+            .doc("How far back a restore can go: deleted records and topics stay in the store for this much longer."
+                    + " With 0, records are deleted without being uploaded first. It must be the same on all nodes.");
     public static final ConfigKey<Boolean> KEEP_PARTITIONS = ConfigKey.ofBoolean(
-                    "auto.create.topics.keep.partitions", false)
+                    "auto.create.topics.keep.partitions", true)
             .doc(
                     "With an object store: a topic that a client creates by using it, within an hour after its deletion, gets"
-                            + " as many partitions as it had instead of num.partitions. Recommended.");
+                            + " as many partitions as it had instead of num.partitions.");
     public static final ConfigKey<Long> UPLOAD_RATE = rate("remote.log.manager.copy.max.bytes.per.second")
             .doc("The maximum number of bytes per second that a node uploads to the store.");
 

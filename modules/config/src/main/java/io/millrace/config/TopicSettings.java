@@ -246,8 +246,8 @@ public final class TopicSettings {
 
     public static final ConfigKey<Long> REMOTE_COPY_LAG_MS = ConfigKey.ofLong("remote.copy.lag.ms", 0)
             .allow(v -> v >= -1, "-1 (as local.retention.ms), or 0 or more milliseconds")
-            .doc("A closed segment is uploaded this long after the last append to it. What is deleted before that is"
-                    + " never uploaded.");
+            .doc("A closed segment is uploaded this long after the last append to it. With a history of backups, its"
+                    + " records are uploaded earlier if they are about to be deleted.");
 
     public static final ConfigKey<Boolean> REMOTE_COPY_DISABLE = ConfigKey.ofBoolean("remote.log.copy.disable", false)
             .doc("Whether uploads are stopped. What is in the object store stays readable until it expires.");

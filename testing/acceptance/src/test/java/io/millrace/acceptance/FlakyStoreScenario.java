@@ -36,7 +36,6 @@ class FlakyStoreScenario {
         try (var bucket = new FlakyBucket(FAULT_PERCENT, System::nanoTime)) {
             bucket.setChangeInterval(CHANGE_INTERVAL);
             var settings = new HashMap<>(bucket.settings());
-            settings.put("object.store.backup.retention.ms", "86400000");
             var clusterId = fillAndLoseCluster(settings, bucket);
 
             try (var dryRun = BrokerProcess.launchSecured(settings, "--restore-from", URL, "--dry-run")) {

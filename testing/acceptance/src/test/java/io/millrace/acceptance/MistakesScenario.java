@@ -54,11 +54,7 @@ class MistakesScenario {
         this.cluster = Cluster.start(
                 3,
                 new Millrace(),
-                Map.of(
-                        "object.store.url", "file://" + store,
-                        "object.store.backup.retention.ms", "86400000",
-                        "auto.create.topics.keep.partitions", "true",
-                        "cluster.session.timeout.ms", "60000"));
+                Map.of("object.store.url", "file://" + store, "cluster.session.timeout.ms", "60000"));
     }
 
     @AfterEach

@@ -98,8 +98,7 @@ class ReaderHabitsScenario {
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final Path bucket = TempDirectories.createTemporary("bucket");
-    private final BrokerProcess node = closedLater(BrokerProcess.start(
-            Map.of("object.store.url", "file://" + bucket, "object.store.backup.retention.ms", "86400000")));
+    private final BrokerProcess node = closedLater(BrokerProcess.start(Map.of("object.store.url", "file://" + bucket)));
     private final BrokerProcess source =
             closedLater(BrokerProcess.start(Map.of("log.retention.check.interval.ms", "1000")));
     private final HabitReaders programs = closedLater(new HabitReaders());

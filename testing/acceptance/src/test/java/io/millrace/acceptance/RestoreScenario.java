@@ -121,7 +121,6 @@ class RestoreScenario {
         try (var azurite = new Azurite(directory)) {
             var url = Azurite.url("prod");
             settings.putAll(azurite.withKey());
-            settings.put("object.store.backup.retention.ms", "86400000");
             var lost = start("--object-store", url).awaitReady();
             var state = new RestoredState(lost);
             TieredTopic topic;

@@ -34,8 +34,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("object-store")
 class RestoredWorkScenario {
 
-    private static final Map<String, String> SETTINGS =
-            Map.of("object.store.max.loss.ms", "10000", "object.store.delete.delay.ms", "1000");
+    private static final Map<String, String> SETTINGS = Map.of(
+            "object.store.max.loss.ms",
+            "10000",
+            "object.store.delete.delay.ms",
+            "1000",
+            "object.store.backup.retention.ms",
+            "0");
     private static final TopicPartition PURGED = new TopicPartition("purged", 0);
     private static final TopicPartition CONSUMED = new TopicPartition("consumed", 0);
     private static final int REMINDERS = 20_000;

@@ -61,6 +61,7 @@ final class TieredTopic {
                 "object.store.url", url,
                 "object.store.max.loss.ms", "2000",
                 "object.store.delete.delay.ms", "500",
+                "object.store.backup.retention.ms", "0",
                 "offsets.topic.num.partitions", "1",
                 "transaction.state.log.num.partitions", "1",
                 "share.coordinator.state.topic.num.partitions", "1"));

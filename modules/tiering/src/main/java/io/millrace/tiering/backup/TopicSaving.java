@@ -34,7 +34,7 @@ public final class TopicSaving {
     /// Most consumers commit every five seconds.
     public static final Duration COMMIT_WAIT = Duration.ofSeconds(6);
 
-    /// The problem of a deletion for which no backup was wanted.
+    /// The problem of a deletion for which no backup was wanted. The metadata stores this text.
     public static final String NO_HISTORY = "object.store.backup.retention.ms was not set";
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicSaving.class);

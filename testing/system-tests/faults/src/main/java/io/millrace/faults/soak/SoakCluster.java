@@ -25,6 +25,7 @@ final class SoakCluster {
         log.retention.ms=600000
         log.roll.ms=60000
         log.scrub.interval.ms=600000
+        object.store.backup.retention.ms=0
         object.store.delete.delay.ms=120000
         object.store.max.loss.ms=60000
         offsets.retention.check.interval.ms=30000
