@@ -123,9 +123,13 @@ public final class SettingRegistry {
 
     /// A value as people type it, with a plain number for a time or a size; see [ConfigKey#plainText]. The value
     /// of a setting without a definition stays as it is.
+    ///
+    /// @throws IllegalArgumentException if the value is not understood, or is [implausible][ImplausibleValues]
     public static String plainText(Scope scope, String name, String typed) {
         var key = find(scope, name) instanceof Known(var known) ? known : key(scope, name);
-        return key == null ? typed : key.plainText(typed);
+        if (key == null) return typed;
+        ImplausibleValues.requirePlausible(name, typed);
+        return key.plainText(typed);
     }
 
     /// Every valid name, except those that contain the name of a listener or plugin.

@@ -57,6 +57,17 @@ class ConfigurationPageTest {
                 | time | `ms`, `s`, `m` (minutes), `h`, `d`, `w`; combined as in `1h30m` | as the name says, such as `.ms` or `.hours` |
                 | size | `KiB`, `MiB`, `GiB`, `TiB`, as in `1.5GiB`; `KB`, `MB`, `GB` and `TB` mean the same | bytes |
 
+                A number without a unit is refused if it would delete records and was probably meant in another unit.
+                `7ms` or `10B` says that it is meant. A node's startup settings and Kafka's protocol take every valid number.
+
+                | Setting, also as a default of the cluster | Refused without a unit |
+                |---|---|
+                | `delivery.ttl.ms`, `delete.retention.ms`, `min.compaction.lag.ms`; `ttl_ms` over HTTP | 1 to 999, and numbers that look like seconds, such as 3600 and 604800 |
+                | `retention.ms`; `keep_dead_ms` over HTTP | the same; 0; below a minute, all but whole seconds |
+                | `retention.bytes` | below 1 MiB |
+                | `--keep-dead` and `dlq purge --older-than`, which count seconds | below 1000 |
+                | `--ttl`, which counts seconds | 1 to 9 |
+
                 Values can come from elsewhere, with Kafka's config providers for environment variables, files and
                 directories. A reference that cannot be replaced is an error:
 

@@ -1,5 +1,6 @@
 package io.millrace.config;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -85,7 +86,7 @@ class SettingUnitsTest {
         assertEquals(List.of(), config.problems());
         assertEquals("16777216", config.values().text("log.segment.bytes"));
         assertEquals("24", config.values().text("log.roll.hours"));
-        assertTrue(config.warnings().getFirst().endsWith("write log.retention.ms=7d"), config.warnings()::toString);
+        assertTrue(config.warnings().getFirst().contains("write log.retention.ms=7d"), config.warnings()::toString);
     }
 
     @Test
@@ -104,22 +105,46 @@ class SettingUnitsTest {
         "retention.ms, 3600, 1h",
         "retention.ms, 604800, 7d",
         "retention.ms, 2592000, 30d",
-        "retention.ms, 3m, 90d",
         "retention.ms, 0, -1",
         "retention.bytes, 10, 10GiB",
+        "retention.ms, +07, 7d",
+        "retention.bytes, 0, -1",
         "retention.bytes, 500, 500MiB",
-        "local.retention.ms, 24, 24h",
-        "max.message.bytes, 16, 16MiB"
+        "delivery.ttl.ms, 86400, 1d",
+        "delete.retention.ms, 1, 1d",
+        "min.compaction.lag.ms, 24, 24h"
     })
+    void aNumberThatWouldDeleteRecordsNeedsItsUnit(String name, String typed, String meant) {
+        assertRefused(Scope.TOPIC, name, typed, meant);
+        for (var inherited : TopicDefaults.of(name))
+            if (inherited.factor() == 1)
+                assertRefused(Scope.SERVER, inherited.key().name(), typed, meant);
+        var plain = Long.toString(Long.parseLong(typed));
+        assertEquals(plain, SettingRegistry.plainText(Scope.TOPIC, name, ImplausibleValues.toTyped(name, plain)));
+    }
+
+    private static void assertRefused(Scope scope, String name, String typed, String meant) {
+        var refusal = assertThrows(IllegalArgumentException.class, () -> SettingRegistry.plainText(scope, name, typed));
+        assertTrue(
+                String.valueOf(refusal.getMessage()).contains("write " + name + "=" + meant + ";"), refusal::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"retention.ms, 3m, 90d", "local.retention.ms, 24, 24h", "max.message.bytes, 16, 16MiB"})
     void aWarningSuggestsWhatWasMeant(String name, String typed, String meant) {
+        assertDoesNotThrow(() -> SettingRegistry.plainText(Scope.TOPIC, name, typed));
         var warnings = ImplausibleValues.ofTopic("orders", Map.of(name, typed));
         assertEquals(1, warnings.size());
-        assertTrue(warnings.getFirst().endsWith(name + "=" + meant), warnings::toString);
+        assertTrue(warnings.getFirst().contains(name + "=" + meant), warnings::toString);
     }
 
     @ParameterizedTest
     @CsvSource({
         "retention.ms, -1",
+        "retention.ms, 5000",
+        "retention.ms, 7ms",
+        "delivery.ttl.ms, 1500",
+        "delete.retention.ms, 0",
         "retention.ms, 60000",
         "retention.ms, 90000",
         "retention.ms, 604800000",
@@ -131,6 +156,8 @@ class SettingUnitsTest {
         "min.insync.replicas, 2"
     })
     void usualAndExplicitValuesGetNoWarning(String name, String typed) {
+        assertDoesNotThrow(() -> SettingRegistry.plainText(Scope.TOPIC, name, typed));
+        assertEquals(typed, ImplausibleValues.toTyped(name, typed));
         assertEquals(List.of(), ImplausibleValues.ofTopic("orders", Map.of(name, typed)));
     }
 }

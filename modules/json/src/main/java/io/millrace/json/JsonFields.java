@@ -2,6 +2,7 @@ package io.millrace.json;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -109,6 +110,12 @@ public final class JsonFields<E extends Exception> {
         };
     }
 
+    /// As [#scalar], but a whole number has only its digits: `2000` for `2000.0` and `2e3`.
+    public String setting() throws E {
+        var number = wholeNumber();
+        return number.isPresent() ? Long.toString(number.getAsLong()) : scalar();
+    }
+
     /// The value of the field, which must be `true` or `false`.
     public boolean flag() throws E {
         return switch (parser.currentToken()) {
@@ -133,15 +140,20 @@ public final class JsonFields<E extends Exception> {
 
     /// A whole number in a range.
     public long number(long min, long max) throws E {
-        if (isWholeNumber() && parser.getLongValue() >= min && parser.getLongValue() <= max)
-            return parser.getLongValue();
+        var number = wholeNumber();
+        if (number.isPresent() && number.getAsLong() >= min && number.getAsLong() <= max) return number.getAsLong();
         throw invalid("%s is not a whole number from %d to %d".formatted(name(), min, max));
     }
 
-    /// Whether the value of the field is a number that a `long` holds.
-    public boolean isWholeNumber() {
-        return parser.currentToken() == JsonToken.VALUE_NUMBER_INT
-                && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
+    /// Empty unless the value of the field is a number that a `long` holds. Many languages write a computed number
+    /// as `2000.0` or `3.6e6`.
+    private OptionalLong wholeNumber() {
+        if (!parser.currentToken().isNumeric()) return OptionalLong.empty();
+        try {
+            return OptionalLong.of(parser.getDecimalValue().longValueExact());
+        } catch (ArithmeticException | NumberFormatException _) {
+            return OptionalLong.empty();
+        }
     }
 
     /// Whether the value of the field is a string.

@@ -43,6 +43,32 @@ final class JsonTest {
         assertEquals(message, failure.getMessage());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "2000, 2000",
+        "2000.0, 2000",
+        "3.6e6, 3600000",
+        "0.0, 0",
+        "1.5, -1",
+        "1e19, -1",
+        "1e999999999, -1",
+        "1e99999999999, -1",
+        "true, -1"
+    })
+    void aWholeNumberMayHaveAFractionOfZeroOrAnExponent(String value, long expected) {
+        long read;
+        try {
+            read = JsonFields.parse(("{\"ms\":" + value + "}").getBytes(UTF_8), IllegalStateException::new, json -> {
+                long ms = 0;
+                while (json.nextField() != null) ms = json.number(Long.MAX_VALUE);
+                return ms;
+            });
+        } catch (IllegalStateException _) {
+            read = -1;
+        }
+        assertEquals(expected, read);
+    }
+
     @Test
     void aLineBreakIsQuotedByItsNameOrByItsCode() {
         assertEquals("\"a\\n\\\"\"", JsonText.quote("a\n\""));

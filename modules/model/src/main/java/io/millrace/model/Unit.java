@@ -1,6 +1,5 @@
 package io.millrace.model;
 
-import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -26,29 +25,47 @@ public enum Unit {
         var trimmed = text.strip();
         if (NUMBER.matcher(trimmed).matches()) return Long.parseLong(trimmed);
         return switch (this) {
-            case MILLISECONDS -> parseTime(trimmed, Duration.ofMillis(1));
-            case SECONDS -> parseTime(trimmed, Duration.ofSeconds(1));
-            case MINUTES -> parseTime(trimmed, Duration.ofMinutes(1));
-            case HOURS -> parseTime(trimmed, Duration.ofHours(1));
+            case MILLISECONDS, SECONDS, MINUTES, HOURS -> {
+                long millis = parseMillis(trimmed);
+                if (millis % millis() != 0) throw new IllegalArgumentException("is not a whole number of " + this);
+                yield millis / millis();
+            }
             case BYTES -> parseSize(trimmed);
             case BYTES_PER_SECOND -> parseSize(trimmed.replaceFirst("/s$", ""));
         };
     }
 
-    private long parseTime(String text, Duration step) {
-        long millis = DurationText.parse(text)
-                .orElseThrow(() -> new IllegalArgumentException(whyNoTime(text)))
-                .toMillis();
-        if (millis % step.toMillis() != 0) throw new IllegalArgumentException("is not a whole number of " + this);
-        return millis / step.toMillis();
+    /// The milliseconds that `text` stands for, never negative. A number without a unit is in this unit of time.
+    ///
+    /// @throws IllegalArgumentException as [#parse]
+    public long parseMillis(String text) {
+        if (!DIGITS.matcher(text).matches())
+            return DurationText.parse(text)
+                    .orElseThrow(() -> new IllegalArgumentException(whyNoTime(text)))
+                    .toMillis();
+        try {
+            return Math.multiplyExact(Long.parseLong(text), millis());
+        } catch (NumberFormatException | ArithmeticException e) {
+            throw new IllegalArgumentException("is too large", e);
+        }
+    }
+
+    private long millis() {
+        return switch (this) {
+            case MILLISECONDS -> 1;
+            case SECONDS -> 1_000;
+            case MINUTES -> 60_000;
+            case HOURS -> 3_600_000;
+            case BYTES, BYTES_PER_SECOND -> throw new IllegalStateException(this + " are no time");
+        };
     }
 
     private String whyNoTime(String text) {
         if (text.matches("\\d+M")) return "is ambiguous; write m for minutes, and months as days, such as 30d";
         if (FRACTION.matcher(text).matches()) return "has a fraction; use a smaller unit, as in 1h30m or 1500ms";
         var withSmallNumbers = DIGITS.matcher(text).replaceAll("1");
-        if (DIGITS.matcher(text).matches()
-                || DurationText.parse(withSmallNumbers).isPresent()) return "is too large";
+        if (DurationText.parse(withSmallNumbers).isPresent()) return "is too large";
+        if (text.startsWith("-") && NUMBER.matcher(text).matches()) return "is negative";
         var examples = "a time such as 30s, 15m, 12h or 7d";
         if (ByteSizeText.parse(text).isPresent() && !text.matches("\\d+ m")) return "is a size, not " + examples;
         return "must be a whole number of %s, or %s".formatted(this, examples);

@@ -171,7 +171,7 @@ class ApplyScenario {
         assertTrue(run("apply", "-f", first, "--prune", "--yes").exits(2).err().contains("it is from b.yml"));
 
         broker.api.expect(201, "POST", "topics/ledger/messages", "{\"value\": \"paid\"}");
-        var shorter = "topics: [{name: ledger, config: {retention.ms: 30}}]";
+        var shorter = "topics: [{name: ledger, config: {retention.ms: 30ms}}]";
         assertRefused("owner: shop\n" + shorter, "--allow-loss", "--yes");
         assertTrue(apply(shorter).exits(0).err().startsWith("loss: topic ledger"));
 

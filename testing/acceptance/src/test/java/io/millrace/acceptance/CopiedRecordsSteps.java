@@ -104,7 +104,7 @@ final class CopiedRecordsSteps {
 
     /// While the tenant may read `prices`.
     private void makeCopies() throws Exception {
-        administer("topic create prices --config delivery.ttl.ms=1 --config delivery.delay=on");
+        administer("topic create prices --config delivery.ttl.ms=1ms --config delivery.delay=on");
         write(root, "prices", "\"a\": \"1\"");
         write(root, "prices", "\"deliver-after\": \"1h\"");
         register(root, "prices-value", "{'type': 'enum', 'name': 'Price', 'symbols': ['LOW']}", "");
@@ -234,7 +234,7 @@ final class CopiedRecordsSteps {
     }
 
     private void aTenantRedrivesItsOwnDeadLetters() {
-        assertTrue(create("gamma.jobs", "\"delivery.ttl.ms\": 1"));
+        assertTrue(create("gamma.jobs", "\"delivery.ttl.ms\": \"1ms\""));
         gamma.expect(201, "POST", "topics/gamma.jobs/messages", "{\"value\": \"%s\"}".formatted("x".repeat(200_000)));
         expire("gamma.jobs", "gamma.b");
         // otherwise the redriven record becomes a dead letter again whenever the node counts its queues

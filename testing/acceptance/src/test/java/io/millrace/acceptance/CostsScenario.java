@@ -140,11 +140,11 @@ class CostsScenario {
     void everyStricterSettingIsCounted() {
         var set = "config set --topic @ ";
         assertCosts(set + "retention.ms=600000", "6 of 10 records", "from now on", "in use: topic @: written by http");
-        assertCosts(set + "retention.bytes=0", "about 10 of 10 records");
+        assertCosts(set + "retention.bytes=0B", "about 10 of 10 records");
         assertCosts(set + "cleanup.policy=compact", "up to 10 of 10 records");
         assertCosts(set + "retention.consumers=@.g", "2 of 10 records");
         assertCosts(set + "retention.consumers=*", "2 of 10 records");
-        assertCosts("config set --broker default log.retention.bytes=0", "topic @: about 10 of 10", "loss: all nodes");
+        assertCosts("config set --broker default log.retention.bytes=0B", "topic @: about 10 of 10", "loss: all nodes");
     }
 
     @Test
@@ -152,7 +152,7 @@ class CostsScenario {
         for (var change : List.of(
                 "--topic @ retention.ms=2592000000",
                 "--topic @ retention.bytes=1000000000",
-                "--topic @ retention.ms=30 cleanup.policy=",
+                "--topic @ retention.ms=30ms cleanup.policy=",
                 "--broker default log.retention.ms=86400000")) {
             var said = costs("config set --dry-run " + change);
             assertTrue(said.contains("setting: ") && !said.contains("loss: topic @:"), said);

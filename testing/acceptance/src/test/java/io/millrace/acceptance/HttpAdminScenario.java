@@ -108,7 +108,7 @@ class HttpAdminScenario {
             var api = HttpApi.of(broker);
             api.expect(201, "POST", "topics", "{\"name\": \"orders\", \"num_partitions\": 2}");
             api.expect(400, "PATCH", "topics/orders", """
-                {"num_partitions": 1, "config": {"retention.ms": 1}}\
+                {"num_partitions": 1, "config": {"retention.ms": 3600000}}\
                 """);
             api.expect(400, "PATCH", "topics/orders", """
                 {"num_partitions": 3, "config": {"retention.ms": "soon"}}\

@@ -37,7 +37,7 @@ class MistakesScenario {
 
     private static final String SHOP = """
             owner: shop
-            topics: [{name: orders, partitions: 2, config: {retention.ms: %d}}, {name: counts, partitions: 2}]
+            topics: [{name: orders, partitions: 2, config: {retention.ms: %s}}, {name: counts, partitions: 2}]
             views: [{name: orders.plain, from: orders, where: NOT region = 'EU'}]
             queues: [{name: packers, topic: orders}, {name: mails, retries: 7, partitions: 1}]
             """;
@@ -185,8 +185,8 @@ class MistakesScenario {
 
     private void shortenTheRetention() throws IOException {
         var before = "@" + System.currentTimeMillis();
-        assertHas("--allow-loss", apply(2, SHOP.formatted(30), " --yes"));
-        apply(0, SHOP.formatted(30), " --allow-loss");
+        assertHas("--allow-loss", apply(2, SHOP.formatted("30ms"), " --yes"));
+        apply(0, SHOP.formatted("30ms"), " --allow-loss");
         Await.until("the loss", () -> cluster.node(1).values("orders").isEmpty());
 
         assertHas("from 30 to " + MONTH_MS, cli(0, "topic restore orders --deleted-since " + before));

@@ -123,9 +123,13 @@ record PlanDialogSteps(Browser browser, BrokerProcess broker) {
         retype("lock_ms", "45");
         browser.awaitText(".preview", "one of the units");
         browser.type("dialog [name=lock_ms]", "s");
+        retype("ttl_ms", "1h30min");
+        browser.awaitText(".preview", "'1h30min' must be");
+        retype("ttl_ms", "1h30m");
         confirm();
         browser.awaitText(".content dl", "7 (8 deliveries in all)");
         browser.awaitText(".content dl", "45 s");
+        browser.awaitText(".content dl", "90 min");
     }
 
     void aQuotaIsSetChangedAndRemoved() {

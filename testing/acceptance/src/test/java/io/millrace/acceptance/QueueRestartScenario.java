@@ -27,7 +27,7 @@ class QueueRestartScenario {
             api.expect(201, "POST", "queues", "{\"name\": \"jobs\", \"num_partitions\": 3}");
             api.expect(201, "POST", "queues", "{\"name\": \"repaired\", \"topic\": \"repaired\"}");
             api.expect(200, "POST", "queues", "{\"name\": \"repaired\", \"num_partitions\": 3}");
-            node.run("config", "set", "log.retention.ms=1", "--broker", "default");
+            node.run("config", "set", "log.retention.ms=1ms", "--broker", "default");
             awaitEmpty(api, "plain");
             // a second round of the retention proves that the first has seen all topics
             node.run("produce", "plain", "d");

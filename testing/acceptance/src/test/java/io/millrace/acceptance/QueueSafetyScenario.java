@@ -133,7 +133,7 @@ class QueueSafetyScenario {
         run("acl allow beta read topic calls --group calls");
         run("acl allow beta describe-configs group calls");
         run("acl allow beta describe-configs topic calls");
-        beta.expect(403, "PATCH", "queues/calls", "{\"keep_dead_ms\": 1}");
+        beta.expect(403, "PATCH", "queues/calls", "{\"keep_dead_ms\": \"1ms\"}");
         var preview = beta.expect(200, "DELETE", "queues/calls?dry_run=true", "");
         assertTrue(preview.at("/warnings/0").asText().contains("delete topic calls"), preview.toString());
     }

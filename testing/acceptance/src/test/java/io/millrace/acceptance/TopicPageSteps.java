@@ -53,7 +53,7 @@ record TopicPageSteps(Browser browser, BrokerProcess broker) {
 
         open("#/topics/" + topic + "/settings");
         browser.click("button[aria-label='Change retention.ms']");
-        browser.run("document.querySelector('dialog input[name=value]').value = '30'");
+        browser.run("document.querySelector('dialog input[name=value]').value = '30ms'");
         browser.click("dialog button.primary");
         browser.awaitText("dialog .problem", "records will be deleted: older than 30ms");
         browser.clickText("Change anyway");

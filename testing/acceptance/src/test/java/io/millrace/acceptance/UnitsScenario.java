@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Times and sizes take units wherever people type them, and implausible values get warnings.
+/// Times and sizes take units wherever people type them, and a value is understood or refused.
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka takes no units")
 @Tag("full")
@@ -62,32 +62,64 @@ class UnitsScenario {
     }
 
     @Test
-    void aNewTopicOrQueueWithAnImplausibleValueIsCreatedWithAWarning() {
-        assertContains(
-                "write retention.ms=7d",
-                run(0, "topic create @ --config retention.ms=7").err());
-        assertEquals("7", setting("retention.ms"));
-        assertContains(
-                "dead letters after only 30s",
-                run(0, "queue create @.q --keep-dead 30").err());
-        var created = http(201, "POST", "topics", "{'name': '@.http', 'config': {'retention.bytes': 10}}");
-        assertContains("write retention.bytes=10GiB", created.at("/warnings/0"));
+    void nothingIsCreatedWithANumberThatWouldDeleteRecords(@TempDir Path directory) throws IOException {
+        for (var mode : List.of("", " --dry-run")) {
+            assertContains(
+                    "write retention.ms=7d",
+                    run(1, "topic create @ --config retention.ms=7" + mode).err());
+            assertContains(
+                    "write 30d", run(2, "queue create @ --keep-dead 30" + mode).err());
+            assertContains("write 7d", run(2, "queue create @ --ttl 7" + mode).err());
+            assertContains(
+                    "line 1: retention.ms=7 is",
+                    apply(1, directory, "topics: [{name: @, config: {retention.ms: 7}}]", mode));
+            assertContains("line 1: keep-dead: '7' is", apply(2, directory, "queues: [{name: @, keep-dead: 7}]", mode));
+        }
+        for (var mode : List.of("", "?dry_run=true")) {
+            var refused = http(400, "POST", "topics" + mode, "{'name': '@', 'config': {'retention.bytes': 10}}");
+            assertContains("write retention.bytes=10GiB", refused.toString());
+            assertContains(
+                    "write 30d",
+                    http(400, "POST", "queues" + mode, "{'name': '@', 'keep_dead_ms': 30}")
+                            .toString());
+            assertContains(
+                    "write 1h",
+                    http(400, "POST", "queues" + mode, "{'name': '@', 'ttl_ms': 3600.0}")
+                            .toString());
+        }
+        http(404, "GET", "topics/@", "");
     }
 
     @Test
-    void aChangeToAnImplausibleValueGetsAWarningThoughTheTopicIsEmpty() {
-        run(0, "topic create @");
-        for (var command : List.of("topic alter @ --config ", "config set --topic @ ")) {
+    void nothingIsChangedToANumberThatWouldDeleteRecordsEvenWithConsent() {
+        run(0, "queue create @");
+        for (var command : List.of("topic alter @ --allow-loss --config ", "config set --topic @ --allow-loss "))
             assertContains(
-                    "write retention.ms=7d", run(0, command + "retention.ms=7").err());
-            assertFalse(run(0, command + "retention.ms=7ms").err().contains("warning"));
-        }
-        var changed = http(200, "PATCH", "topics/@", "{'config': {'retention.ms': 30}}");
-        assertContains("write retention.ms=30d", changed.at("/warnings/0"));
+                    "write retention.ms=7d", run(1, command + "retention.ms=7").err());
+        assertContains(
+                "write retention.ms=30d",
+                http(400, "PATCH", "topics/@", "{'config': {'retention.ms': 30}}")
+                        .toString());
         assertContains(
                 "write log.retention.ms=7d",
-                run(0, "config set log.retention.ms=7 --broker default --dry-run")
+                run(1, "config set log.retention.ms=7 --broker default --dry-run")
                         .err());
+        assertContains(
+                "write 7d", run(2, "queue alter @ --keep-dead 7 --allow-loss").err());
+        assertContains(
+                "write 7d", run(2, "dlq purge dlq.@ --older-than 7 --yes").err());
+        assertEquals("-1", setting("retention.ms"));
+    }
+
+    @Test
+    void aUnitConfirmsATinyValueAndIsExported(@TempDir Path directory) throws IOException {
+        apply(0, directory, "owner: @\ntopics: [{name: @, config: {retention.ms: 7ms, retention.bytes: 10B}}]", "");
+        assertEquals("7", setting("retention.ms"));
+        for (var format : List.of("", " --json")) {
+            var exported = run(0, "export --owner @ --only topics" + format).out();
+            assertContains("7ms", exported);
+            assertContains("nothing to change", apply(0, directory, exported, ""));
+        }
     }
 
     @Test
@@ -116,6 +148,8 @@ class UnitsScenario {
         assertEquals("604800000", setting("retention.ms"));
         http(200, "PATCH", "topics/@", "{'config': {'retention.bytes': '1.5 GiB'}}");
         assertEquals("1610612736", setting("retention.bytes"));
+        http(200, "PATCH", "topics/@", "{'config': {'retention.ms': 3.6e6}}");
+        assertEquals("3600000", setting("retention.ms"));
         http(400, "PATCH", "topics/@", "{'config': {'retention.bytes': '1m'}}");
         http(200, "GET", "topics/@/messages?timeout=1ms", "");
         var quota = "{'client_id': '@', 'name': 'producer_byte_rate', 'limit': '10MB/s'}";
@@ -127,12 +161,16 @@ class UnitsScenario {
     void theTimeToLiveOfAQueueIsATimeOrForever() {
         http(201, "POST", "queues", "{'name': '@', 'ttl_ms': '2h', 'keep_dead_ms': 'forever'}");
         assertEquals("7200000", setting("delivery.ttl.ms"));
-        for (var noTime : List.of("'never'", "''", "false")) {
-            http(200, "PATCH", "queues/@", "{'ttl_ms': '3000'}");
-            assertEquals("3000", setting("delivery.ttl.ms"));
-            http(200, "PATCH", "queues/@", "{'ttl_ms': %s}".formatted(noTime));
-            assertEquals("-1", setting("delivery.ttl.ms"));
-        }
+        for (var noTime : List.of("'never'", "''", "true", "'1 hour'", "'24H'", "'1h30min'", "2000.5", "-2", "[]"))
+            for (var field : List.of("ttl_ms", "keep_dead_ms", "delay_ms"))
+                http(400, "PATCH", "queues/@", "{'%s': %s}".formatted(field, noTime));
+        assertEquals("7200000", setting("delivery.ttl.ms"));
+        Map.of("2000.0", "2000", "3.6e6", "3600000", "'3000'", "3000", "'7ms'", "7", "-1", "-1", "'forever'", "-1")
+                .forEach((typed, stored) -> {
+                    http(200, "PATCH", "queues/@", "{'ttl_ms': '1w'}");
+                    http(200, "PATCH", "queues/@", "{'ttl_ms': %s}".formatted(typed));
+                    assertEquals(stored, setting("delivery.ttl.ms"));
+                });
     }
 
     @Test
@@ -144,6 +182,12 @@ class UnitsScenario {
                     InvalidConfigurationException.class,
                     assertThrows(ExecutionException.class, creation::get).getCause());
         }
+    }
+
+    private String apply(int exitCode, Path directory, String content, String options) throws IOException {
+        var file = Files.writeString(directory.resolve("cluster.yaml"), content.replace("@", name));
+        var run = run(exitCode, "apply -f " + file + options);
+        return run.out() + run.err();
     }
 
     private String setting(String setting) {

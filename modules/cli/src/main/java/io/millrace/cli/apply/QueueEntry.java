@@ -62,8 +62,6 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
             .map(ConfigKey::name)
             .toList();
 
-    private static final String FOREVER = "forever";
-
     static QueueEntry of(Entry entry) throws CommandException {
         entry.removeDefaults();
         entry.allow(FIELDS);
@@ -85,9 +83,9 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
                 entry.oneOf("order", List.of("key", "none")),
                 entry.flag("priority"),
                 entry.parsed("lock", QueueEntry::millis),
-                entry.parsed("ttl", QueueEntry::limit),
+                entry.parsed("ttl", text -> DurationFormat.parseMs(text, QueueSettings::parseTtlMs)),
                 entry.parsed("delay", QueueEntry::millis),
-                entry.parsed("keep-dead", QueueEntry::limit));
+                entry.parsed("keep-dead", text -> DurationFormat.parseMs(text, QueueSettings::parseDeadRetentionMs)));
         return new QueueEntry(
                 new NewQueue(
                         topic.name(),
@@ -233,14 +231,10 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
         return DurationFormat.parse(time).toMillis();
     }
 
-    private static long limit(String time) {
-        return time.equalsIgnoreCase(FOREVER) ? QueueSettings.UNLIMITED : millis(time);
-    }
-
     /// The exact time, such as `1h30m`.
     static @Nullable String time(@Nullable Long millis) {
         if (millis == null) return null;
-        if (millis <= 0) return millis == 0 ? "0s" : FOREVER;
+        if (millis <= 0) return millis == 0 ? "0s" : QueueSettings.FOREVER;
         var time = Duration.ofMillis(millis);
         return Stream.of(
                         time.toDays() + "d",

@@ -159,7 +159,8 @@ record TopicEntry(
 
     static Map<String, Object> export(Map<String, String> config) {
         var values = new TreeMap<String, Object>();
-        config.forEach((setting, value) -> values.put(setting, ClusterFile.plain(value)));
+        config.forEach(
+                (setting, value) -> values.put(setting, ClusterFile.plain(ImplausibleValues.toTyped(setting, value))));
         return values;
     }
 }

@@ -1,23 +1,31 @@
 package io.millrace.cli.command;
 
 import io.millrace.model.DurationText;
+import io.millrace.model.Unit;
 import java.time.Duration;
-import java.util.regex.Pattern;
+import java.util.function.ToLongBiFunction;
 
 /// Parses and formats durations: `500ms`, `10s`, `1h30m`, `2d`. A number without a unit is in seconds.
 public final class DurationFormat {
 
-    private static final Pattern SECONDS_PATTERN = Pattern.compile("\\d{1,9}");
     private static final Duration MAX_TIMEOUT = Duration.ofDays(24);
 
     private DurationFormat() {}
 
     /// @throws IllegalArgumentException if `text` is not a duration
     public static Duration parse(String text) {
-        if (SECONDS_PATTERN.matcher(text).matches()) return Duration.ofSeconds(Long.parseLong(text));
-        return DurationText.parse(text)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "'" + text + "' is not a duration such as 500ms, 10s, 2m or 1h30m"));
+        return Duration.ofMillis(parseMs(text, (typed, bare) -> bare.parseMillis(typed)));
+    }
+
+    /// The same in milliseconds, with a parser that takes fewer or more values.
+    ///
+    /// @param parser gets the unit of a number without one, and fails as [Unit#parse] does
+    public static long parseMs(String text, ToLongBiFunction<String, Unit> parser) {
+        try {
+            return parser.applyAsLong(text, Unit.SECONDS);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("'%s' %s".formatted(text, e.getMessage()), e);
+        }
     }
 
     /// Formats a duration for a message: `15 s`, `0.5 s`.

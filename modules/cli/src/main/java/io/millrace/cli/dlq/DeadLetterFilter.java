@@ -3,6 +3,8 @@ package io.millrace.cli.dlq;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.client.deadletter.DeadLetterSelection;
+import io.millrace.model.Unit;
+import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -24,14 +26,17 @@ final class DeadLetterFilter {
     private DeadLetterSelection selection = new DeadLetterSelection(null, null, null, Long.MAX_VALUE);
 
     void validate() throws CommandException {
-        selection = new DeadLetterSelection(reason, source, group, beforeMs(olderThan));
+        selection = new DeadLetterSelection(
+                reason, source, group, beforeMs(olderThan, (typed, bare) -> bare.parseMillis(typed)));
     }
 
     /// The time before which dead letters are older than `age`.
-    static long beforeMs(@Nullable String age) throws CommandException {
+    ///
+    /// @param parser see [DurationFormat#parseMs]
+    static long beforeMs(@Nullable String age, ToLongBiFunction<String, Unit> parser) throws CommandException {
         if (age == null) return Long.MAX_VALUE;
         try {
-            return System.currentTimeMillis() - DurationFormat.parse(age).toMillis();
+            return System.currentTimeMillis() - DurationFormat.parseMs(age, parser);
         } catch (IllegalArgumentException e) {
             throw CommandException.usage("--older-than: " + e.getMessage());
         }

@@ -4,6 +4,8 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.LossConfirmation;
+import io.millrace.config.ImplausibleValues;
+import io.millrace.config.TopicSettings;
 import io.millrace.json.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,7 +45,10 @@ final class DlqPurge extends DlqCommand {
 
     @Override
     public void validate() throws CommandException {
-        beforeMs = DeadLetterFilter.beforeMs(olderThan);
+        beforeMs = DeadLetterFilter.beforeMs(olderThan, (typed, bare) -> {
+            ImplausibleValues.requirePlausible(TopicSettings.RETENTION, typed, bare);
+            return bare.parseMillis(typed);
+        });
     }
 
     @Override

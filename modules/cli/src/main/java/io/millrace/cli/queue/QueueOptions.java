@@ -53,7 +53,7 @@ final class QueueOptions {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            converter = Limit.class,
+            converter = Ttl.class,
             description =
                     "Older records become dead letters; with 0 only those with the header expire-after. Default: forever.")
     private @Nullable Long ttlMs;
@@ -68,7 +68,7 @@ final class QueueOptions {
     @Option(
             names = "--keep-dead",
             paramLabel = "TIME",
-            converter = Limit.class,
+            converter = DeadRetention.class,
             description = "For how long dead letters are kept, or forever. Default: 30d.")
     private @Nullable Long deadRetentionMs;
 
@@ -88,12 +88,17 @@ final class QueueOptions {
         }
     }
 
-    /// Converts a duration or `forever`.
-    static final class Limit extends OptionConverter<Long> {
-        Limit() {
-            super(text -> text.equalsIgnoreCase("forever")
-                    ? QueueSettings.UNLIMITED
-                    : DurationFormat.parse(text).toMillis());
+    /// Converts a time to live.
+    static final class Ttl extends OptionConverter<Long> {
+        Ttl() {
+            super(text -> DurationFormat.parseMs(text, QueueSettings::parseTtlMs));
+        }
+    }
+
+    /// Converts the time for which dead letters are kept.
+    static final class DeadRetention extends OptionConverter<Long> {
+        DeadRetention() {
+            super(text -> DurationFormat.parseMs(text, QueueSettings::parseDeadRetentionMs));
         }
     }
 }

@@ -73,7 +73,7 @@ class ClusterFileTest {
                 "topics:/\t- name: a | line 2: found character '\\t(TAB)'",
                 "topics:/- name: a\001b | line 2: YAML does not allow",
                 "topics: []/---/views: [] | line 3: a second document",
-                "queues:/- name: a/  lock: soon | line 3: lock: 'soon' is not a duration",
+                "queues:/- name: a/  lock: soon | line 3: lock: 'soon' must be a whole number of seconds",
                 "views:/- name: a/  from: b/  where: x = | line 4: "
             })
     void anErrorNamesLineAndCause(String lines, String expected) {

@@ -143,7 +143,6 @@ public final class QueueCreation {
         // with the settings of its group, a queue on a topic that others read may count as complete
         boolean isTopicFirst = source.claim() == Claim.SHARE || source.claim() == Claim.READ;
         return (isTopicFirst ? topic.then(group) : group.then(topic))
-                .then(new Plan(List.of(), isNew() ? wanted.settings().warnings(wanted.name()) : List.of()))
                 .then(deadLetters.creation(wanted, source.maxBytes(), isDeadLetterTopicAutomatic))
                 .then(
                         hasBegun

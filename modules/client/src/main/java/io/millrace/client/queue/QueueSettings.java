@@ -2,10 +2,10 @@ package io.millrace.client.queue;
 
 import io.millrace.config.ConfigKey;
 import io.millrace.config.GroupSettings;
+import io.millrace.config.ImplausibleValues;
 import io.millrace.config.TopicSettings;
-import io.millrace.model.DurationText;
-import java.util.ArrayList;
-import java.util.List;
+import io.millrace.model.Unit;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -35,13 +35,35 @@ public record QueueSettings(
 
     public static final long UNLIMITED = -1;
 
-    private static final long MIN_PLAUSIBLE_TTL_MS = 10_000;
-
-    /// Nobody looks at a dead letter in less time.
-    private static final long MIN_PLAUSIBLE_DEAD_RETENTION_MS = 600_000;
+    /// How people write [#UNLIMITED].
+    public static final String FOREVER = "forever";
 
     /// Changes nothing.
     public static final QueueSettings NONE = new QueueSettings(null, null, null, null, null, null, null, null, null);
+
+    /// A time to live as people type it, or `forever`.
+    ///
+    /// @param bare the unit of a number without one
+    /// @throws IllegalArgumentException with a message that continues a sentence about the text
+    public static long parseTtlMs(String typed, Unit bare) {
+        return parseLimitMs(TopicSettings.DELIVERY_TTL, typed, bare);
+    }
+
+    /// For how long dead letters are kept; see [#parseTtlMs].
+    public static long parseDeadRetentionMs(String typed, Unit bare) {
+        return parseLimitMs(TopicSettings.RETENTION, typed, bare);
+    }
+
+    private static long parseLimitMs(ConfigKey<Duration> setting, String typed, Unit bare) {
+        var text = typed.strip();
+        if (text.equalsIgnoreCase(FOREVER) || text.equals(Long.toString(UNLIMITED))) return UNLIMITED;
+        ImplausibleValues.requirePlausible(setting, text, bare);
+        try {
+            return bare.parseMillis(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + "; for no limit, write " + FOREVER, e);
+        }
+    }
 
     /// Reads the settings of the parts of a queue.
     static QueueSettings of(ResourceConfig group, ResourceConfig topic, @Nullable Long deadRetentionMs) {
@@ -102,18 +124,6 @@ public record QueueSettings(
         put(config, TopicSettings.DELIVERY_DELAY_MS, delayMs);
         if (delayMs != null) put(config, TopicSettings.DELIVERY_DELAY, "on");
         return config;
-    }
-
-    /// The warnings about times so short that they were probably meant in another unit: `--keep-dead 30`.
-    List<String> warnings(String queue) {
-        var warnings = new ArrayList<String>();
-        if (ttlMs != null && ttlMs > 0 && ttlMs < MIN_PLAUSIBLE_TTL_MS)
-            warnings.add("queue %s gives up a job after only %s; for a longer time to live, add a unit, as in 7d"
-                    .formatted(queue, DurationText.formatShort(ttlMs)));
-        if (deadRetentionMs != null && deadRetentionMs >= 0 && deadRetentionMs < MIN_PLAUSIBLE_DEAD_RETENTION_MS)
-            warnings.add("queue %s deletes dead letters after only %s; to keep them longer, add a unit, as in 30d"
-                    .formatted(queue, DurationText.formatShort(deadRetentionMs)));
-        return warnings;
     }
 
     /// The settings of the dead-letter topic, by name.

@@ -41,13 +41,6 @@ export function exactly(number, units) {
   return unit ? number / units[unit] + unit : String(number);
 }
 
-/// The reverse of `exactly`.
-export function parseUnits(text, units) {
-  const [, number, unit] = /^(\d+(?:\.\d+)?) *(\w*)$/.exec(text.trim()) ?? [];
-  if (units[unit] > 0) return Math.round(number * units[unit]);
-  throw new Error(`'${text}' is not a number with one of the units ${Object.keys(units).join(', ')}.`);
-}
-
 export const words = name => name.replaceAll('_', ' ');
 
 /// A moment in the time zone of the browser, with milliseconds.

@@ -3,7 +3,7 @@
 import {h, div, every, replace, paragraph, button, term, tile, heading, anchor, summaryLine} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
-import {duration, plural, exactly, parseUnits} from './format.js';
+import {duration, plural, exactly} from './format.js';
 import {field, select, input, numberInput, deletion} from './dialog.js';
 import {link} from './topics.js';
 import {STATES, figure, lossBadge, oldest, queueLink, stallList} from './queues.js';
@@ -103,19 +103,19 @@ const TIMES = {
 
 const timeText = ms => ms === null ? '' : ms < 0 ? 'forever' : exactly(ms, UNITS);
 
-function parseSetting(name, text) {
-  if (name === 'order') return text;
-  if (name === 'priority') return text === 'true';
-  if (name === 'retries' || text === '0') return Number(text);
-  if (/^(\d+[a-z]+){2,}$|^\d+w$/.test(text)) return text; // the node converts 1h30m and 2w
-  return text === 'forever' ? -1 : parseUnits(text, UNITS);
+/// A time is sent as it was typed, because the node parses it. It would take a number for milliseconds, which the
+/// labels do not say.
+function fieldValue(name, text) {
+  if (name in TIMES && Number(text) > 0) throw new Error(`${TIMES[name]}: '${text}' needs one of the units ms, s, m, h, d, w.`);
+  return name === 'priority' ? text === 'true' : name === 'retries' ? Number(text) : text;
 }
 
 /// Sends only what the user has changed: the other settings may be unknown, or need other permissions.
 function change({name, settings}, next) {
   const choice = (key, choices) => select(key, settings[key] === null ? ['', ...choices] : choices, String(settings[key]));
-  const changes = values => Object.entries(values).filter(([, text]) => text)
-    .map(([key, text]) => [key, parseSetting(key, text.trim())]).filter(([key, value]) => value !== settings[key]);
+  const shown = key => key in TIMES ? timeText(settings[key]) : String(settings[key]);
+  const changes = values => Object.entries(values).map(([key, text]) => [key, text.trim()])
+    .filter(([key, text]) => text && text !== shown(key)).map(([key, text]) => [key, fieldValue(key, text)]);
   openPlan({
     title: `Settings of ${name}`,
     action: 'Change',
@@ -124,7 +124,7 @@ function change({name, settings}, next) {
       field('Order', choice('order', ['none', 'key'])),
       field('Priority', choice('priority', [['false', 'off'], ['true', 'on']])),
       Object.entries(TIMES).map(([key, label]) => field(label, input(key, {value: timeText(settings[key]), placeholder: 'unchanged'}))),
-      h('small', null, 'Write times as 500ms, 30s, 5m, 12h, 7d or forever.')),
+      h('small', null, 'Write times as 500ms, 30s, 1h30m, 7d or forever.')),
     request: (values, query) => send('PATCH', path`queues/${name}`, {query, body: Object.fromEntries(changes(values))}),
     done: `Changed ${name}`,
     next,

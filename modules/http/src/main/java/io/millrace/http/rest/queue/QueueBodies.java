@@ -6,10 +6,11 @@ import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.json.JsonFields;
 import io.millrace.json.JsonOutput;
-import io.millrace.model.DurationText;
+import io.millrace.model.Unit;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Set;
+import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the bodies of requests about queues.
@@ -50,7 +51,8 @@ final class QueueBodies {
                 case "retries" -> numbers.put(field, json.number(Long.MAX_VALUE));
                 case "backoff_ms", "max_backoff_ms", "lock_ms", "delay_ms" ->
                     numbers.put(field, RequestJson.millis(json, 0, Long.MAX_VALUE));
-                case "ttl_ms", "keep_dead_ms" -> numbers.put(field, limitMs(json));
+                case "ttl_ms" -> numbers.put(field, limitMs(json, QueueSettings::parseTtlMs));
+                case "keep_dead_ms" -> numbers.put(field, limitMs(json, QueueSettings::parseDeadRetentionMs));
                 case "priority" -> priority = json.flag();
                 default -> throw json.unknownField();
             }
@@ -73,15 +75,13 @@ final class QueueBodies {
                 settings);
     }
 
-    /// Every value that is no time means "forever", which deletes nothing. Released programs rely on that.
-    private static long limitMs(JsonFields<Problem> json) throws Problem {
-        boolean isTime =
-                json.isWholeNumber() || (json.isText() && isTime(json.text().strip()));
-        return isTime ? RequestJson.millis(json, QueueSettings.UNLIMITED, Long.MAX_VALUE) : QueueSettings.UNLIMITED;
-    }
-
-    private static boolean isTime(String text) {
-        return text.matches("\\d{1,18}") || DurationText.parse(text).isPresent();
+    private static long limitMs(JsonFields<Problem> json, ToLongBiFunction<String, Unit> parser) throws Problem {
+        var typed = json.setting();
+        try {
+            return parser.applyAsLong(typed, Unit.MILLISECONDS);
+        } catch (IllegalArgumentException e) {
+            throw json.invalid("%s: '%s' %s".formatted(json.name(), typed, e.getMessage()));
+        }
     }
 
     private static @Nullable Integer toInt(@Nullable Long number) {

@@ -70,6 +70,6 @@ final class TopicBodies {
         if (json.isNull()) return;
         json.startObject();
         for (var name = json.nextField(); name != null; name = json.nextField())
-            config.put(name, json.isNull() ? null : json.scalar());
+            config.put(name, json.isNull() ? null : json.setting());
     }
 }

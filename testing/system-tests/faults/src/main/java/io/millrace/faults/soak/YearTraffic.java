@@ -64,7 +64,7 @@ final class YearTraffic {
         events = create(cluster, "soak.events", "2", true);
         transactions = create(cluster, "soak.transactions", "2" + inStore, true);
         delayed = create(cluster, "soak.delayed", "1 --config delivery.delay=on", false);
-        var compacted = "1 --config cleanup.policy=compact --config min.compaction.lag.ms=" + days.graceMs(1);
+        var compacted = "1 --config cleanup.policy=compact --config min.compaction.lag.ms=" + days.graceMs(1) + "ms";
         var updates = create(cluster, "soak.table", compacted, true);
         jobs = readers.ledger("soak.jobs", false);
         cluster.run("queue create " + jobs.topic() + " --partitions 1 --retries 9 --max-backoff 1s --lock 15s");
