@@ -2,6 +2,7 @@ package io.millrace.link.sync;
 
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigSource;
+import io.millrace.config.ConfigValues;
 import io.millrace.config.SettingRegistry;
 import io.millrace.config.TopicPolicy;
 import io.millrace.config.TopicSettings;
@@ -115,7 +116,7 @@ public record CopiedSettings(String problem, SortedMap<String, String> followed,
 
     /// What the copied settings mean. They include the cleanup policy that the source's topic inherits.
     TopicPolicy policy() {
-        return TopicPolicy.of(followed::get);
+        return TopicPolicy.of(ConfigValues.of(followed));
     }
 
     public boolean isView() {
