@@ -23,6 +23,7 @@ import static io.millrace.wire.operation.OffsetLookupsOperation.OFFSET_LOOKUPS;
 import static io.millrace.wire.operation.OtherReadersOperation.OTHER_READERS;
 import static io.millrace.wire.operation.ShareCapacityOperation.SHARE_CAPACITY;
 import static io.millrace.wire.operation.TopicUseOperation.TOPIC_USE;
+import static io.millrace.wire.operation.UndoObstacleOperation.UNDO_OBSTACLE;
 
 import io.millrace.broker.access.OperationChecks;
 import io.millrace.broker.activity.ClientListing;
@@ -30,6 +31,7 @@ import io.millrace.broker.activity.ClientRecorder;
 import io.millrace.broker.activity.ConditionListing;
 import io.millrace.broker.activity.OffsetLookupsHandler;
 import io.millrace.broker.admin.DelayedRecordsHandler;
+import io.millrace.broker.admin.DeleteTopicsHandler;
 import io.millrace.broker.admin.OwnerHandlers;
 import io.millrace.broker.audit.AuditedOperations;
 import io.millrace.broker.group.api.ShareCapacityHandler;
@@ -110,6 +112,13 @@ final class OperationTable {
                 Permission.byQuestion(OperationChecks::storage),
                 Audit.changes(AuditedOperations::storage),
                 this::askStorage);
+        var deletions = broker.storageQueries().deletions();
+        add(
+                UNDO_OBSTACLE,
+                Permission.filteredByHandler(),
+                Audit.changesNothing(),
+                (context, topics) -> DeleteTopicsHandler.findObstacle(context, deletions, topics)
+                        .map(Reply::of));
         var cuts = new CutHandler(broker.shards(), broker.transactions(), broker.groups());
         add(CUT, Permission.nodesOnly(), Audit.betweenNodes(), queued(listTransactions, cuts::answer));
     }

@@ -23,6 +23,7 @@ import static io.millrace.wire.operation.OffsetLookupsOperation.OFFSET_LOOKUPS;
 import static io.millrace.wire.operation.OtherReadersOperation.OTHER_READERS;
 import static io.millrace.wire.operation.ShareCapacityOperation.SHARE_CAPACITY;
 import static io.millrace.wire.operation.TopicUseOperation.TOPIC_USE;
+import static io.millrace.wire.operation.UndoObstacleOperation.UNDO_OBSTACLE;
 
 import io.millrace.broker.pause.CandidatesOperation;
 import io.millrace.client.operation.OwnerChangeOperation;
@@ -77,6 +78,7 @@ import io.millrace.wire.operation.OtherReadersOperation;
 import io.millrace.wire.operation.PrivateOperation;
 import io.millrace.wire.operation.ShareCapacityOperation;
 import io.millrace.wire.operation.TopicUseOperation;
+import io.millrace.wire.operation.UndoObstacleOperation.Obstacle;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -157,6 +159,7 @@ record OperationSample<Q, A>(
     private static List<OperationSample<?, ?>> storage() {
         var usage = new StorageAnswer.Usage(1, 2, 3, 4, 5, 6, 7);
         var discarded = new StorageAnswer.Discarded(1, 2, 3, 4);
+        var erasure = List.of(onCluster(Operation.DESCRIBE), onCluster(Operation.ALTER), onTopic(Operation.DELETE));
         return List.of(
                 forClients(
                         STORAGE,
@@ -193,6 +196,9 @@ record OperationSample<Q, A>(
                         ALTER_CLUSTER,
                         "storage discard a"),
                 forClients(STORAGE, new StorageQuery.Discard("a", true, false), discarded, ALTER_CLUSTER),
+                forClients(STORAGE, new StorageQuery.Erase(TOPIC, false), discarded, erasure, "topic erase " + TOPIC),
+                forClients(STORAGE, new StorageQuery.Erase(TOPIC, true), discarded, erasure),
+                forClients(UNDO_OBSTACLE, List.of(TOPIC, "b"), new Obstacle(List.of(TOPIC), "it is down"), NOTHING),
                 forClients(
                         STORAGE,
                         new StorageQuery.RestoreTopic(8, TOPIC, "b", 9L, false, true, 5L),

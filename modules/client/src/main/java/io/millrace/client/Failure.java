@@ -22,7 +22,7 @@ public sealed interface Failure {
                         && code != Errors.UNKNOWN_TOPIC_ID
                         && code != Errors.THROTTLING_QUOTA_EXCEEDED;
             case TooManyWaiting _, TooManyKeys _, TooManyMembers _, NoMemory _, Stopping _ -> true;
-            case NoSuchQueue _, NoSuchNode _, Conflict _, OutOfRange _, SessionEnded _ -> false;
+            case NoSuchQueue _, NoSuchNode _, Conflict _, NotUndoable _, OutOfRange _, SessionEnded _ -> false;
             case NoSuchUser _, NoSuchSetting _, NotAShareGroup _, LockLost _, NotUpgraded _, TooManyGaps _ -> false;
             case NoSuchPartition _,
                     OffsetAfterEnd _,
@@ -141,6 +141,17 @@ public sealed interface Failure {
     ///
     /// @param advice what the user can do
     record Conflict(String detail, String advice) implements Failure {}
+
+    /// The cluster has refused a deletion, because the object store has not got the records.
+    ///
+    /// @param subject such as `topic orders`
+    record NotUndoable(String subject, String reason) implements Failure {
+
+        @Override
+        public String detail() {
+            return "nothing was deleted in %s, because that could not be undone now: %s".formatted(subject, reason);
+        }
+    }
 
     /// No node has the id.
     record NoSuchNode(String id, List<Integer> known) implements Failure {

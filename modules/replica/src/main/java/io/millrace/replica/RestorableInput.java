@@ -42,10 +42,12 @@ public final class RestorableInput {
 
     /// Has the stable records before `offset` uploaded, since they are about to be deleted.
     ///
-    /// @param timeoutMs of the deletion, which keeps half of it
+    /// @param timeoutMs  of the deletion, which keeps half of it
+    /// @param isRequired whether the deletion is refused while records are [missing][#isMissingInHistory]. Then it
+    ///     also waits for open transactions
     /// @return false if the wait has ended before the upload
-    public Promise<Boolean> upload(long offset, long timeoutMs) {
-        long end = Math.min(offset, partition.lastStableOffset());
+    public Promise<Boolean> upload(long offset, long timeoutMs, boolean isRequired) {
+        long end = isRequired && keepsHistory() ? offset : Math.min(offset, partition.lastStableOffset());
         if (isKept(end)) return Promise.completed(true);
         awaitedEnd = Math.max(awaitedEnd, end);
         retentionUploadNs = null;
@@ -66,9 +68,9 @@ public final class RestorableInput {
         return end <= (uploadsHistory() ? uploadedEnd() : deletionLimit());
     }
 
-    /// Whether the history that the store is meant to keep would lack some of the stable records before `offset`.
+    /// Whether the history that the store is meant to keep lacks some of the records before `offset`.
     public boolean isMissingInHistory(long offset) {
-        return keepsHistory() && Math.min(offset, partition.lastStableOffset()) > uploadedEnd();
+        return keepsHistory() && offset > uploadedEnd();
     }
 
     /// Up to where retention may delete now, if it wants to delete the records before `offset`. Has the rest

@@ -64,6 +64,13 @@ public enum PrivateTag {
     /// Asks for this field in each topic whose last backup is incomplete. It has the reason, as text.
     BACKUP_PROBLEM(20_019),
 
+    /// Also in DeleteRecords: nothing is deleted that the history in the object store should have, but lacks. The
+    /// result of such a topic or partition has this mark, and `POLICY_VIOLATION`.
+    IF_UNDOABLE(20_220),
+
+    /// Beside [#BACKUP_PROBLEM], in each deleted topic that the store keeps: until when, as an i64 of wall time.
+    KEPT_UNTIL(20_221),
+
     // CreatePartitions
     /// Marks a topic that is to grow in key order.
     KEEP_ORDER(20_141),
@@ -161,6 +168,7 @@ public enum PrivateTag {
     CONDITIONS(20_041),
     READERS(20_042),
     KEYS(20_142),
+    UNDO_OBSTACLE(20_222),
 
     /// Asks for DELETE among the authorized operations. It allows the deletion of every topic, but Kafka omits it.
     CLUSTER_DELETE(20_049),

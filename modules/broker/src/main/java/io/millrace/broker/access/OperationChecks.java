@@ -48,9 +48,20 @@ public final class OperationChecks {
             case StorageQuery.Status _, StorageQuery.ListBackups _ -> Decision.ALLOWED;
             case StorageQuery.Verify _ -> requireAlterFor(context, "verifying the object store");
             case StorageQuery.Discard _ -> requireAlterFor(context, "discarding objects");
+            case StorageQuery.Erase erase -> erase(context, erase);
             case StorageQuery.Flush _, StorageQuery.Upload _ -> requireAlterFor(context, "flushing");
             case StorageQuery.RestoreTopic restore -> restore(context, restore);
         };
+    }
+
+    /// An erasure takes away the undo of a deletion, so a user that may only delete the topic must not do it.
+    private static Decision erase(RequestContext context, StorageQuery.Erase erase) {
+        if (requireAlterFor(context, "erasing a topic") instanceof Decision.Refused refused) return refused;
+        var access = context.access();
+        return Decision.refusedUnless(
+                access.allowsInCluster(Operation.DELETE) || access.allowsForTopic(Operation.DELETE, erase.topic()),
+                Errors.CLUSTER_AUTHORIZATION_FAILED,
+                "erasing %s needs the permission to delete it".formatted(erase.topic()));
     }
 
     /// A restore reveals the old records of one topic in another topic.

@@ -6,6 +6,7 @@ import io.millrace.replica.Partition;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.PartitionLookup;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,7 +42,7 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
         var topics = new ArrayList<Promise<DeleteRecordsTopicResult>>();
         partitionsByTopic(request).forEach((topic, requested) -> {
             var partitions = requested.values().stream()
-                    .map(partition -> delete(context, topic, partition, request.timeoutMs()))
+                    .map(partition -> delete(context, topic, partition, request))
                     .toList();
             topics.add(Promise.allOf(partitions).map(all -> topicResult(topic, all)));
         });
@@ -70,7 +71,7 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     }
 
     private Promise<DeleteRecordsPartitionResult> delete(
-            RequestContext context, String topic, DeleteRecordsPartition requested, int timeoutMs) {
+            RequestContext context, String topic, DeleteRecordsPartition requested, DeleteRecordsRequestData request) {
         int index = requested.partitionIndex();
         // coordinators rely on these records
         if (TopicNameRules.isInternal(topic))
@@ -79,18 +80,29 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
                 context,
                 topic,
                 index,
-                (_, partition) -> uploadAndDelete(context, partition, requested, timeoutMs),
+                (_, partition) -> uploadAndDelete(context, partition, requested, request),
                 code -> refused(index, code));
     }
 
     private static Promise<DeleteRecordsPartitionResult> uploadAndDelete(
-            RequestContext context, Partition partition, DeleteRecordsPartition requested, int timeoutMs) {
+            RequestContext context,
+            Partition partition,
+            DeleteRecordsPartition requested,
+            DeleteRecordsRequestData request) {
+        int timeoutMs = request.timeoutMs();
+        boolean needsUpload = PrivateTag.IF_UNDOABLE.isIn(request);
         int index = requested.partitionIndex();
         var deletions = partition.deletions();
         long offset = requested.offset() == -1 ? partition.highWatermark() : requested.offset();
         boolean isValid = partition.isLeader() && deletions.areAllowed() && offset <= partition.highWatermark();
-        var uploaded = isValid ? deletions.input().upload(offset, timeoutMs) : Promise.completed(false);
+        var uploaded = isValid ? deletions.input().upload(offset, timeoutMs, needsUpload) : Promise.completed(false);
         return uploaded.flatMap(_ -> {
+            if (needsUpload
+                    && isValid
+                    && partition.isLeader()
+                    && deletions.input().isMissingInHistory(offset))
+                return Promise.completed(
+                        PrivateTag.IF_UNDOABLE.add(refused(index, context.countError(Errors.POLICY_VIOLATION))));
             var result = delete(context, partition, index, offset);
             if (result.errorCode() != Errors.NONE.code()) return Promise.completed(result);
             return deletions

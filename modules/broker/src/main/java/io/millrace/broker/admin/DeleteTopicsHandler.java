@@ -6,6 +6,7 @@ import io.millrace.metadata.command.TopicCommand.DeleteTopics;
 import io.millrace.metadata.command.TopicCommand.TopicRef;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.UndoImage;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.quorum.Quorum;
@@ -14,12 +15,18 @@ import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
 import io.millrace.tiering.report.SafeDeletions;
 import io.millrace.wire.PrivateTag;
+import io.millrace.wire.operation.UndoObstacleOperation;
+import io.millrace.wire.operation.UndoObstacleOperation.Obstacle;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -68,32 +75,63 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
             find(image, ref)
                     .filter(topic -> deletions.covers(image, topic))
                     .ifPresent(topic -> saved.put(ref, topic.id()));
+        var keepTimes = new HashMap<Uuid, Duration>();
+        for (var id : saved.values())
+            image.topic(id)
+                    .flatMap(topic -> deletions.keepTime(image, topic))
+                    .ifPresent(time -> keepTimes.put(id, time));
+        Function<String, List<DeletedTopic>> refusal = reason -> results(allowed, Errors.POLICY_VIOLATION, reason);
         return deletions
                 .deleteTopics(
                         context.shard(),
                         saved.values().stream().distinct().toList(),
                         request.timeoutMs(),
                         () -> delete(context, allowed, saved),
+                        PrivateTag.IF_UNDOABLE.isIn(request) ? refusal : null,
                         results(allowed, Errors.NOT_CONTROLLER))
                 .map(topics -> response(
                         context,
                         Stream.concat(overQuota.stream(), topics.stream()).toList()))
-                .map(response ->
-                        PrivateTag.BACKUP_PROBLEM.isIn(request) ? withBackupProblems(context, response) : response);
+                .map(response -> {
+                    if (PrivateTag.BACKUP_PROBLEM.isIn(request) || PrivateTag.IF_UNDOABLE.isIn(request))
+                        response.responses().forEach(result -> addBackupState(context, result, keepTimes));
+                    return response;
+                });
+    }
+
+    private static void addBackupState(
+            RequestContext context, DeletableTopicResult result, Map<Uuid, Duration> keepTimes) {
+        if (result.errorCode() == Errors.POLICY_VIOLATION.code())
+            PrivateTag.IF_UNDOABLE.add(result.setErrorMessage(visible(context, result.errorMessage())));
+        if (result.errorCode() != Errors.NONE.code()) return;
+        SafeDeletions.backupProblem(context.image(), result.topicId())
+                .map(problem -> visible(context, problem).getBytes(StandardCharsets.UTF_8))
+                .ifPresent(problem -> PrivateTag.BACKUP_PROBLEM.add(problem, result));
+        var keepTime = keepTimes.get(result.topicId());
+        if (keepTime == null) return;
+        UndoImage.lastDeletion(context.image(), result.topicId())
+                .map(deletion ->
+                        ByteBuffer.allocate(Long.BYTES).putLong(deletion.saved().wallMs() + keepTime.toMillis()))
+                .ifPresent(until -> PrivateTag.KEPT_UNTIL.add(until.array(), result));
+    }
+
+    /// Answers an [UndoObstacleOperation].
+    public static Promise<Obstacle> findObstacle(RequestContext context, SafeDeletions deletions, List<String> topics) {
+        var access = context.access();
+        var deletable = topics.stream()
+                .filter(topic ->
+                        access.allowsInCluster(Operation.DELETE) || access.allowsForTopic(Operation.DELETE, topic))
+                .toList();
+        return deletions
+                .findObstacle(context.shard(), deletable)
+                .map(found -> found.topics().isEmpty()
+                        ? found
+                        : new Obstacle(found.topics(), visible(context, found.reason())));
     }
 
     /// A problem may name the store and other topics, so it is shown only to users who may describe the cluster.
-    private static DeleteTopicsResponseData withBackupProblems(
-            RequestContext context, DeleteTopicsResponseData response) {
-        for (var result : response.responses()) {
-            if (result.errorCode() != Errors.NONE.code()) continue;
-            SafeDeletions.backupProblem(context.image(), result.topicId())
-                    .map(problem ->
-                            context.access().allowsInCluster(Operation.DESCRIBE) ? problem : "the node's log says why")
-                    .ifPresent(
-                            problem -> PrivateTag.BACKUP_PROBLEM.add(problem.getBytes(StandardCharsets.UTF_8), result));
-        }
-        return response;
+    private static String visible(RequestContext context, String problem) {
+        return context.access().allowsInCluster(Operation.DESCRIBE) ? problem : "the node's log says why";
     }
 
     /// While a topic was being saved, another request may have deleted it. A new topic of its name stays.
@@ -174,11 +212,15 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
 
     /// The same error for each topic.
     private static List<DeletedTopic> results(List<TopicRef> topics, Errors code) {
+        return results(topics, code, code.message());
+    }
+
+    private static List<DeletedTopic> results(List<TopicRef> topics, Errors code, String message) {
         return topics.stream()
                 .distinct()
                 .map(ref -> switch (ref) {
-                    case TopicRef.ByName(var name) -> new DeletedTopic(name, Uuid.ZERO_UUID, code, code.message());
-                    case TopicRef.ById(var id) -> new DeletedTopic(null, id, code, code.message());
+                    case TopicRef.ByName(var name) -> new DeletedTopic(name, Uuid.ZERO_UUID, code, message);
+                    case TopicRef.ById(var id) -> new DeletedTopic(null, id, code, message);
                 })
                 .toList();
     }

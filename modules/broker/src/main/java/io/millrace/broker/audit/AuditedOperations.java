@@ -55,6 +55,7 @@ public final class AuditedOperations {
             case StorageQuery.Upload _ -> List.of("storage upload");
             case StorageQuery.Discard discard ->
                 discard.isDryRun() ? List.of() : List.of(("storage discard " + discard.topic()).strip());
+            case StorageQuery.Erase erase -> erase.isDryRun() ? List.of() : List.of("topic erase " + erase.topic());
             case StorageQuery.Flush flush -> List.of("storage flush", JOB + flush.id());
             case StorageQuery.RestoreTopic restore ->
                 List.of("topic restore " + restore.topic(), "topic " + restore.newName(), JOB + restore.id());

@@ -118,7 +118,7 @@ public final class Apply extends AdminCommand {
             else confirmation.requireConfirmation(context(), question, costs, changes::costs);
             confirmation.requireUnchanged(
                     steps, () -> planning.call().changes().plan().descriptions());
-            changes.run();
+            changes.run(confirmation.acceptsNoUndo());
         }
         if (json)
             print(Json.object(

@@ -128,13 +128,13 @@ final class Changes {
         return new Plan(steps, List.copyOf(warnings));
     }
 
-    void run() throws Exception {
+    void run(boolean acceptsNoUndo) throws Exception {
         int all = plan().descriptions().size();
         long done = 0;
         long reportedNs = System.nanoTime();
         try {
             for (var step : steps) {
-                step.run(kafka);
+                (acceptsNoUndo ? step : step.ifUndoable()).run(kafka);
                 done += step.description().lines().count();
                 if (System.nanoTime() - reportedNs < PROGRESS_INTERVAL_NS) continue;
                 command.note("%d of %d changes are made".formatted(done, all));

@@ -8,6 +8,7 @@ import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.PermissionCheck;
 import io.millrace.client.queue.NewQueue;
 import io.millrace.client.queue.QueueQueries;
+import io.millrace.client.topic.DeleteTopics;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.config.TopicSettings;
@@ -53,6 +54,13 @@ final class ExistingTopics {
 
     boolean has(String topic) {
         return topics.containsKey(topic);
+    }
+
+    /// Deletes these of the topics, and no later topics of their names.
+    DeleteTopics deletionOf(List<String> names) {
+        return DeleteTopics.of(names.stream()
+                .map(name -> Objects.requireNonNull(topics.get(name)))
+                .toList());
     }
 
     int partitions(String topic) {

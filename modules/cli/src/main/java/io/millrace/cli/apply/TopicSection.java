@@ -196,7 +196,7 @@ final class TopicSection implements Section {
                 .filter(name -> !ofQueues.contains(existing.sourceOf(name)))
                 .toList();
         if (!existing.seesCluster()) for (var topic : others) requireNoHiddenQueue(changes.kafka(), topic, existing);
-        changes.prune(others.stream().map(OwnedObject::topic).toList(), Plan.of(new DeleteTopics(others)));
+        changes.prune(others.stream().map(OwnedObject::topic).toList(), Plan.of(existing.deletionOf(others)));
         pruneSettings(changes, existing);
     }
 
@@ -230,10 +230,7 @@ final class TopicSection implements Section {
                     && existing.whyUnmanaged(name, !claims.ownerOf(topic).isEmpty())
                             .isEmpty()) names.add(name);
         }
-        changes.retainPermitted(
-                names,
-                "topic",
-                name -> new DeleteTopics(List.of(name)).permissions().getFirst());
+        changes.retainPermitted(names, "topic", DeleteTopics::permission);
         var compacted = new ArrayList<String>();
         for (var name : names) if (existing.view(name).isEmpty() && existing.isCompacted(name)) compacted.add(name);
         for (var name : ConnectTopics.among(changes.kafka(), compacted)) {

@@ -75,6 +75,9 @@ public final class ErrorExplanation {
                 CommandException.notFound(
                         "the cluster has no node " + id,
                         known.stream().map(String::valueOf).collect(Collectors.joining(",", "its nodes: ", "")));
+            case ClientException e
+            when e.failure() instanceof Failure.NotUndoable ->
+                CommandException.usage(messageOf(e), "try again later; or if the loss is meant, add --allow-loss", e);
             case ClientException e -> ofClient(e);
             case UnansweredException e -> noResponse(e, connectionOptions, context);
             case UnknownTopicOrPartitionException e ->

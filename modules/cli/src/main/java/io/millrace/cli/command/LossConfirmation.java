@@ -2,6 +2,7 @@ package io.millrace.cli.command;
 
 import io.millrace.client.cost.CostSurvey;
 import io.millrace.client.plan.Consent;
+import io.millrace.client.plan.Cost;
 import io.millrace.client.plan.Costs;
 import io.millrace.client.plan.Plan;
 import java.util.concurrent.Callable;
@@ -18,6 +19,18 @@ public final class LossConfirmation extends Confirmation {
             names = "--allow-loss",
             description = "Accept what this loses; without it, a script stops with exit code 2.")
     private boolean allowsLoss;
+
+    private boolean hasSeenMissingUndo;
+
+    /// Whether the user has accepted that a deletion may be permanent, although the cluster has an object store.
+    public boolean acceptsNoUndo() {
+        return allowsLoss || hasSeenMissingUndo;
+    }
+
+    /// The plan to run after the consent: it goes no further than that.
+    public Plan limit(Plan plan) {
+        return acceptsNoUndo() ? plan : plan.ifUndoable();
+    }
 
     /// Whether `--allow-loss` is given.
     public boolean allowsLoss() {
@@ -66,6 +79,7 @@ public final class LossConfirmation extends Confirmation {
         var costs = first;
         while (true) {
             ask(context, question);
+            hasSeenMissingUndo |= costs.has(Cost.Kind.UNDO);
             consent = consent.plus(costs);
             costs = current.call();
             if (consent.covers(costs)) return;

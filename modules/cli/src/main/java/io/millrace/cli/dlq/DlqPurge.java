@@ -63,7 +63,7 @@ final class DlqPurge extends DlqCommand {
             var question = "Delete %s of %s? They are lost permanently."
                     .formatted(CountFormat.format(count, "dead letter"), topic);
             confirmation.requireConsent(this, question, purge.plan(), costs);
-            purge.plan().runChecked(kafka());
+            confirmation.limit(purge.plan()).runChecked(kafka());
         }
         if (json) print(Json.object("topic", topic, "dryRun", isDryRun, "deleted", count));
         else out().println((isDryRun ? "would delete " : "deleted ") + CountFormat.format(count, "dead letter"));

@@ -51,7 +51,7 @@ final class QueueDelete extends QueueCommand {
             return ExitCode.OK;
         confirmation.requireUnchanged(
                 deletion.plan(), () -> QueueDeletion.prepare(kafka, name).plan());
-        deletion.plan().runChecked(kafka);
+        confirmation.limit(deletion.plan()).runChecked(kafka);
         if (json) {
             printJson(true, deletion.deletedTopics(), deletion.keptTopics());
         } else {

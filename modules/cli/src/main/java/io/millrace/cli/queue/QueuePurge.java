@@ -37,7 +37,7 @@ final class QueuePurge extends QueueCommand {
         if (!dryRun.confirm(this, purged.plan(), confirmation, question)) return ExitCode.OK;
         confirmation.requireUnchanged(
                 purged.plan(), () -> QueuePurging.prepare(kafka, name).plan());
-        purged.plan().runChecked(kafka);
+        confirmation.limit(purged.plan()).runChecked(kafka);
         if (json) {
             print(purged.toJson(FieldNames.CAMEL_CASE));
         } else {

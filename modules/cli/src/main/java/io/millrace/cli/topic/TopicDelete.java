@@ -7,20 +7,25 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.command.ProgressNotes;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.FieldNames;
 import io.millrace.client.activity.ClientList;
 import io.millrace.client.activity.NodeSurvey;
+import io.millrace.client.topic.DeleteTopics;
+import io.millrace.client.topic.EraseTopics;
 import io.millrace.client.topic.TopicDeletion;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
-import io.millrace.json.Json;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
@@ -33,7 +38,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = "Delete topics with all their records and views.",
-        footer = {"", "Asks before a loss; scripts use --allow-loss.", "JSON: {\"deleted\":[]}"})
+        footer = {
+            "",
+            "Asks before a loss; scripts use --allow-loss.",
+            "With an object store, `topic restore` undoes the deletion; if the store is down, --yes is not enough.",
+            "JSON: {\"deleted\":[],\"keptInStore\":[{\"topic\",\"untilMs\"}],\"erased\":[]}"
+        })
 final class TopicDelete extends AdminCommand {
 
     private static final int MAX_NAMED_PRODUCERS = 3;
@@ -47,6 +57,12 @@ final class TopicDelete extends AdminCommand {
     @Option(names = "--if-exists", description = "Succeed when a topic does not exist.")
     private boolean ifExists;
 
+    @Option(
+            names = "--erase",
+            description = "Also erase their records from the object store now, with those of earlier topics of these"
+                    + " names. Works for topics that are deleted already.")
+    private boolean erases;
+
     @Mixin
     private final DryRun dryRun = new DryRun();
 
@@ -54,35 +70,40 @@ final class TopicDelete extends AdminCommand {
     public int execute() throws Exception {
         var topics = TopicQueries.describeExisting(kafka(), names);
         var existing = topics.stream().map(MetadataResponseTopic::name).toList();
-        if (!ifExists) {
-            for (var name : names) {
-                if (!existing.contains(name)) throw TopicQueries.notFound(name, TopicQueries.topicNames(kafka()));
-            }
+        var erased = new ArrayList<String>();
+        for (var name : new LinkedHashSet<>(names)) {
+            if (erases && (existing.contains(name) || EraseTopics.wasDeleted(kafka(), name))) erased.add(name);
+            else if (!ifExists && !existing.contains(name))
+                throw TopicQueries.notFound(name, TopicQueries.topicNames(kafka()));
         }
-        if (existing.isEmpty()) {
-            if (json) print(Json.object("deleted", existing));
+        var deletion = TopicDeletion.of(DeleteTopics.of(topics), ViewDefinition.all(kafka()), erased);
+        if (existing.isEmpty() && erased.isEmpty()) {
+            if (json) print(deletion.toJson(FieldNames.CAMEL_CASE, new TreeMap<>()));
             else note("nothing to delete");
             return ExitCode.OK;
         }
-        var views = ViewDefinition.all(kafka());
-        var deletion = TopicDeletion.of(existing, views);
-        var question = question(topics, deletion.views().keySet());
         warnOfProducers(existing);
-        var ids = topics.stream().map(MetadataResponseTopic::topicId).toList();
-        if (!dryRun.confirm(this, deletion.plan(), confirmation, question)) return ExitCode.OK;
-        confirmation.requireUnchanged(ids, () -> idsOf(existing));
+        if (!dryRun.confirm(this, deletion.plan(), confirmation, question(topics, deletion))) return ExitCode.OK;
+        confirmation.requireUnchanged(List.copyOf(deletion.step().ids().values()), () -> idsOf(existing));
+        SortedMap<String, Instant> keptUntil;
         // with a history in an object store, the cluster first uploads the last records
         try (var _ = new ProgressNotes(this, () -> "waiting for the deletion")) {
-            deletion.step().run(kafka(), warning -> note("warning: " + warning));
+            keptUntil = deletion.run(kafka(), confirmation.acceptsNoUndo(), warning -> note("warning: " + warning));
         }
-        if (json) {
-            print(deletion.toJson());
-        } else {
-            existing.forEach(name -> out().println("deleted " + name));
-            deletion.views()
-                    .forEach((name, view) -> out().println("deleted %s, a view of %s".formatted(name, view.source())));
-        }
+        if (json) print(deletion.toJson(FieldNames.CAMEL_CASE, keptUntil));
+        else printText(deletion, keptUntil);
         return ExitCode.OK;
+    }
+
+    private void printText(TopicDeletion deletion, SortedMap<String, Instant> keptUntil) {
+        deletion.step().topics().forEach(name -> out().println("deleted " + name));
+        deletion.views()
+                .forEach((name, view) -> out().println("deleted %s, a view of %s".formatted(name, view.source())));
+        deletion.erased().forEach(name -> out().println("erased " + name));
+        keptUntil.forEach((name, until) -> note("""
+                the object store keeps the records of %1$s until %2$s at least
+                  to undo the deletion: millrace topic restore %1$s
+                  to erase them now:    millrace topic delete %1$s --erase""".formatted(name, until.truncatedTo(ChronoUnit.SECONDS))));
     }
 
     /// A producer asks for its topic again and again, and that creates it. Other commands are left out: they have
@@ -116,15 +137,16 @@ final class TopicDelete extends AdminCommand {
         return ids;
     }
 
-    /// @param viewsOfThem other views, which are deleted with the topics
-    private static String question(List<MetadataResponseTopic> topics, Set<String> viewsOfThem) {
+    private static String question(List<MetadataResponseTopic> topics, TopicDeletion deletion) {
+        if (topics.isEmpty()) return "Erase %s from the object store?".formatted(String.join(", ", deletion.erased()));
         int partitions =
                 topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
-
-        return "Delete %s (%s)%s?"
+        var views = deletion.views().keySet();
+        return "Delete %s (%s)%s%s?"
                 .formatted(
-                        topics.stream().map(MetadataResponseTopic::name).collect(Collectors.joining(", ")),
+                        String.join(", ", deletion.step().topics()),
                         CountFormat.format(partitions, "partition"),
-                        viewsOfThem.isEmpty() ? "" : " and the views " + String.join(", ", viewsOfThem));
+                        views.isEmpty() ? "" : " and the views " + String.join(", ", views),
+                        deletion.erased().isEmpty() ? "" : ", and erase the records from the object store");
     }
 }

@@ -87,7 +87,7 @@ final class TopicDeleteRecords extends AdminCommand {
         confirmation.requireUnchanged(
                 topic.topicId(), () -> TopicQueries.describe(kafka(), name).topicId());
         try {
-            plan.runChecked(kafka());
+            confirmation.limit(plan).runChecked(kafka());
         } catch (ClientException e) {
             if (e.is(Errors.POLICY_VIOLATION)) {
                 DeleteRecords.requireOwnRecords(kafka(), name);

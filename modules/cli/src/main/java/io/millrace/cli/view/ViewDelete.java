@@ -32,7 +32,9 @@ final class ViewDelete extends AdminCommand {
     public int execute() throws Exception {
         var view = ViewDescribe.require(kafka(), name);
         var question = "Delete the view %s? The records stay in %s.".formatted(name, view.source());
-        var plan = Plan.of(new DeleteTopics(List.of(name)));
+        var plan = Plan.of(DeleteTopics.find(kafka(), List.of(name)));
+        // the id is that of a view only if the name still belongs to one
+        ViewDescribe.require(kafka(), name);
         if (!dryRun.confirm(this, plan, confirmation, question)) return ExitCode.OK;
         confirmation.requireUnchanged(view, () -> ViewDescribe.require(kafka(), name));
         plan.runChecked(kafka());

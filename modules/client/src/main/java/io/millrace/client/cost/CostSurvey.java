@@ -1,7 +1,9 @@
 package io.millrace.client.cost;
 
 import static io.millrace.client.LimitedSender.ifAnswered;
+import static io.millrace.wire.operation.UndoObstacleOperation.UNDO_OBSTACLE;
 
+import io.millrace.client.Call;
 import io.millrace.client.LimitedSender;
 import io.millrace.client.RequestSender;
 import io.millrace.client.config.Setting;
@@ -10,8 +12,10 @@ import io.millrace.client.plan.Cost.Kind;
 import io.millrace.client.plan.Costs;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Plan;
+import io.millrace.client.plan.Step;
 import io.millrace.client.topic.DelayedRecordQueries;
 import io.millrace.config.TopicSettings;
+import io.millrace.wire.operation.UndoObstacleOperation.Obstacle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -109,6 +113,7 @@ public final class CostSurvey {
         for (var topic : deletedTopics) if (!topics.isView(topic)) addCutoff(topic, Cutoff.Before.END);
         countRecords();
         countDelayedRecords();
+        addMissingUndo();
         costs.addAll(OrderLimits.of(kafka, grownTopics));
         for (var topic : grownTopics) addStayingRecords(topic);
         costs.addAll(
@@ -159,6 +164,24 @@ public final class CostSurvey {
             if (hasDelays || (deletedTopics.size() <= MAX_TOPICS_WITHOUT_DELAY && !topics.isView(topic)))
                 addDelayedRecords(topic, hasDelays);
         }
+    }
+
+    /// Retention waits for the object store, but a deletion does not. If the node does not answer, it still refuses a
+    /// step that needs the upload; see [Step#ifUndoable].
+    private void addMissingUndo() throws InterruptedException {
+        var deleted = new TreeSet<>(deletedTopics);
+        deleted.addAll(purgedOfDelayed);
+        cutoffs.forEach((cutoff, names) -> {
+            if (cutoff instanceof Cutoff.Before) deleted.addAll(names);
+        });
+        var losing = costs.stream().filter(Cost::isLoss).map(Cost::subject).collect(Collectors.toSet());
+        deleted.removeIf(topic -> !losing.contains("topic " + topic));
+        if (deleted.isEmpty()) return;
+        var obstacle = ifAnswered(() -> kafka.send(Call.of(UNDO_OBSTACLE.request(List.copyOf(deleted)))))
+                .flatMap(UNDO_OBSTACLE::readResponse)
+                .orElse(Obstacle.NONE);
+        var text = "the deletion cannot be undone, because the object store cannot be used: " + obstacle.reason();
+        for (var topic : obstacle.topics()) costs.add(new Cost(Kind.UNDO, "topic " + topic, text, null));
     }
 
     /// Delayed records do not move with their keys.

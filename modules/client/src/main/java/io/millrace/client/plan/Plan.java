@@ -68,6 +68,11 @@ public record Plan(List<Step> steps, List<String> warnings) {
         }
     }
 
+    /// See [Step#ifUndoable].
+    public Plan ifUndoable() {
+        return new Plan(steps.stream().map(Step::ifUndoable).toList(), warnings);
+    }
+
     /// This plan, followed by another plan.
     public Plan then(Plan next) {
         return new Plan(

@@ -24,6 +24,12 @@ public interface Step {
     /// Asks the cluster whether it would accept the change. No step of the plan has run yet.
     default void validate(RequestSender kafka) throws IOException, InterruptedException {}
 
+    /// This step for a user who has not accepted a [Cost.Kind#UNDO]: the cluster refuses to delete records that its
+    /// object store is meant to keep, but has not got.
+    default Step ifUndoable() {
+        return this;
+    }
+
     /// Makes the change.
     void run(RequestSender kafka) throws IOException, InterruptedException;
 

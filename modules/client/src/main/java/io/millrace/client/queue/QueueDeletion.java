@@ -51,7 +51,7 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
                             + " queue of this name would deliver its finished jobs again; if nobody needs them, type:"
                             + " millrace topic delete %1$s")
                     .formatted(name));
-        return of(parts, topics, deleted, warnings);
+        return of(parts, topics, DeleteTopics.find(kafka, deleted), warnings);
     }
 
     /// A dead-letter topic that somebody has chosen may serve other applications, too.
@@ -66,7 +66,8 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
     }
 
     private static QueueDeletion of(
-            QueueParts parts, List<ResourceConfig> topics, List<String> deleted, List<String> warnings) {
+            QueueParts parts, List<ResourceConfig> topics, DeleteTopics deletion, List<String> warnings) {
+        var deleted = deletion.topics();
         var name = parts.name();
         var steps = new ArrayList<Step>(List.of(new RequireNoWorkers(name)));
         var kept = new TreeSet<String>();
@@ -74,7 +75,7 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
             if (!deleted.contains(topic.name())
                     && kept.add(topic.name())
                     && topic.consumers().contains(name)) steps.add(new ChangeConsumers(topic.name(), name, false));
-        if (!deleted.isEmpty()) steps.add(new DeleteTopics(deleted));
+        if (!deleted.isEmpty()) steps.add(deletion);
         var defaults = new TreeMap<String, @Nullable String>();
         for (var setting : parts.config().ownNames()) defaults.put(setting, null);
         if (!defaults.isEmpty()) steps.add(ChangeSettings.ofGroup(name, defaults));

@@ -53,7 +53,7 @@ public record QueuePurging(String name, Plan plan, @Nullable Long records, long 
             if (!hasOwnTopic || !topic.equals(parts.name())) steps.add(new Skip(parts.name(), topic));
         if (!steps.isEmpty() && !parts.workers().isEmpty())
             throw QueueParts.hasWorkers(parts.name(), "purged of records that other groups may need");
-        if (hasOwnTopic) steps.add(new Empty(parts.name()));
+        if (hasOwnTopic) steps.add(new Empty(parts.name(), false));
         return Plan.of(steps);
     }
 
@@ -89,7 +89,7 @@ public record QueuePurging(String name, Plan plan, @Nullable Long records, long 
         }
     }
 
-    private record Empty(String topic) implements Step {
+    private record Empty(String topic, boolean needsUpload) implements Step {
 
         @Override
         public String description() {
@@ -111,6 +111,11 @@ public record QueuePurging(String name, Plan plan, @Nullable Long records, long 
             QueueTopic.find(kafka, topic).requireLeaders();
         }
 
+        @Override
+        public Empty ifUndoable() {
+            return new Empty(topic, true);
+        }
+
         /// A delayed record that becomes due meanwhile is deleted with the others.
         @Override
         public void run(RequestSender kafka) throws IOException, InterruptedException {
@@ -118,7 +123,7 @@ public record QueuePurging(String name, Plan plan, @Nullable Long records, long 
             var ends = new TreeMap<Integer, Long>();
             for (int partition : QueueTopic.find(kafka, topic).leaders().keySet())
                 ends.put(partition, DeleteRecordsRequest.HIGH_WATERMARK);
-            new DeleteRecords(topic, ends).run(kafka);
+            new DeleteRecords(topic, ends, needsUpload).run(kafka);
         }
     }
 }

@@ -55,6 +55,16 @@ public final class StorageRequests {
         return (StorageAnswer.Verified) require(kafka.nodeId(), step);
     }
 
+    /// One step of an erasure, at any node. A cluster without a store has nothing to erase.
+    public StorageAnswer.Discarded erase(String topic, boolean isDryRun) throws IOException, InterruptedException {
+        try {
+            return (StorageAnswer.Discarded) require(kafka.nodeId(), new StorageQuery.Erase(topic, isDryRun));
+        } catch (ClientException e) {
+            if (e.is(Errors.INVALID_CONFIG)) return StorageAnswer.Discarded.NONE;
+            throw e;
+        }
+    }
+
     /// The backups in the store.
     public StorageAnswer.BackupList backups() throws IOException, InterruptedException {
         return (StorageAnswer.BackupList) require(kafka.nodeId(), new StorageQuery.ListBackups());

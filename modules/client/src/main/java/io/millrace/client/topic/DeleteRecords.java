@@ -11,6 +11,7 @@ import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.model.access.Operation;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,14 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Deletes the oldest records of a topic.
 ///
-/// @param before the first offset that each partition keeps
-public record DeleteRecords(String topic, Map<Integer, Long> before) implements Step {
+/// @param before      the first offset that each partition keeps
+/// @param needsUpload see [Step#ifUndoable]
+public record DeleteRecords(String topic, Map<Integer, Long> before, boolean needsUpload) implements Step {
+
+    /// Deletes them also if the object store has not got them.
+    public DeleteRecords(String topic, Map<Integer, Long> before) {
+        this(topic, before, false);
+    }
 
     /// Deletes the records that a topic has now.
     public static DeleteRecords all(RequestSender kafka, MetadataResponseTopic topic)
@@ -87,6 +94,11 @@ public record DeleteRecords(String topic, Map<Integer, Long> before) implements 
     }
 
     @Override
+    public DeleteRecords ifUndoable() {
+        return new DeleteRecords(topic, before, true);
+    }
+
+    @Override
     public void run(RequestSender kafka) throws IOException, InterruptedException {
         Retries.run(kafka, () -> {
             delete(kafka);
@@ -110,9 +122,17 @@ public record DeleteRecords(String topic, Map<Integer, Long> before) implements 
             var request = new DeleteRecordsRequestData()
                     .setTimeoutMs(kafka.timeoutMs())
                     .setTopics(List.of(leader.getValue()));
+            if (needsUpload) PrivateTag.IF_UNDOABLE.add(request);
             for (var result : kafka.send(leader.getKey(), Call.of(request), kafka.timeout())
-                    .topics())
-                for (var partition : result.partitions()) check(partition.errorCode(), partition.partitionIndex());
+                    .topics()) {
+                for (var partition : result.partitions()) {
+                    if (PrivateTag.IF_UNDOABLE.isIn(partition))
+                        throw new ClientException(new Failure.NotUndoable(
+                                "partition %s-%d".formatted(topic, partition.partitionIndex()),
+                                "the object store has not got its records in time"));
+                    check(partition.errorCode(), partition.partitionIndex());
+                }
+            }
         }
     }
 

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
@@ -41,7 +42,7 @@ class CostSurveyTest {
     @Test
     void whatCannotBeCountedIsALossOfUnknownSize() throws Exception {
         for (var step : List.of(
-                new DeleteTopics(List.of("a")),
+                new DeleteTopics(Map.of("a", new Uuid(1, 1)), false),
                 new DeleteGroup("g"),
                 SetOffsets.ofShareGroup("g", "a", Map.of(0, 5L)),
                 ChangeSettings.ofTopic("a", Map.of("retention.ms", "30")),

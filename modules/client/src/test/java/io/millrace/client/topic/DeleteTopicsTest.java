@@ -6,6 +6,10 @@ import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
@@ -20,9 +24,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DeleteTopicsTest implements RequestSender {
 
+    private static final Uuid ID = new Uuid(7, 7);
+
     private final DescribeConfigsResult settings = new DescribeConfigsResult().setResourceName("orders");
     private Duration deletionTimeout = Duration.ZERO;
     private boolean isTimeoutChosen;
+    private List<DeleteTopicState> requested = List.of();
 
     @ParameterizedTest
     @CsvSource({"NONE, false, 30", "NONE, true, 210", "TOPIC_AUTHORIZATION_FAILED, false, 210"})
@@ -35,7 +42,7 @@ class DeleteTopicsTest implements RequestSender {
                         .setValue(isTiered)
                         .setConfigSource((byte) 1));
 
-        new DeleteTopics(List.of("orders")).run(this);
+        new DeleteTopics(Map.of("orders", ID), false).run(this);
 
         assertEquals(Duration.ofSeconds(seconds), deletionTimeout);
     }
@@ -45,9 +52,16 @@ class DeleteTopicsTest implements RequestSender {
         settings.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
         isTimeoutChosen = true;
 
-        new DeleteTopics(List.of("orders")).run(this);
+        new DeleteTopics(Map.of("orders", ID), false).run(this);
 
         assertEquals(timeout(), deletionTimeout);
+    }
+
+    @Test
+    void theIdThatWasPlannedIsDeletedAndNotTheName() throws Exception {
+        isTimeoutChosen = true;
+        new DeleteTopics(Map.of("orders", ID), false).run(this);
+        assertEquals(List.of(new DeleteTopicState().setName(null).setTopicId(ID)), requested);
     }
 
     @Override
@@ -65,6 +79,7 @@ class DeleteTopicsTest implements RequestSender {
         if (call.api() == ApiKeys.DESCRIBE_CONFIGS)
             return call.responseType().cast(new DescribeConfigsResponseData().setResults(List.of(settings)));
         deletionTimeout = timeout;
+        requested = ((DeleteTopicsRequestData) call.request()).topics();
         var response = new DeleteTopicsResponseData();
         response.responses().add(new DeletableTopicResult().setName("orders"));
         return call.responseType().cast(response);

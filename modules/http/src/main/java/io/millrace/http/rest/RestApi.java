@@ -139,7 +139,11 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("POST", "topics", DryRun.PARAMETERS, TopicChangeRoutes::create);
         routes.add("GET", "topics/{topic}", none, TopicRoutes::describe);
         routes.add("PATCH", "topics/{topic}", DryRun.LOSS_PARAMETERS, TopicChangeRoutes::change);
-        routes.add("DELETE", "topics/{topic}", DryRun.LOSS_PARAMETERS, TopicChangeRoutes::delete);
+        routes.add(
+                "DELETE",
+                "topics/{topic}",
+                Set.of("dry_run", DryRun.ALLOW_LOSS, "erase", "topic_id"),
+                TopicChangeRoutes::delete);
         routes.add("GET", "consumer-groups", ListPage.PARAMETERS, GroupRoutes::list);
         routes.add("GET", "consumer-groups/{group}", none, GroupRoutes::describe);
         routes.add("DELETE", "consumer-groups/{group}", DryRun.LOSS_PARAMETERS, GroupRoutes::delete);

@@ -4,7 +4,7 @@ import {h, div, every, replace, paragraph, button, heading, anchor, badge, summa
 import {get, send, path} from './api.js';
 import {why} from './why.js';
 import {Table, searchField, matches} from './table.js';
-import {bytes, count, duration} from './format.js';
+import {bytes, count, duration, time} from './format.js';
 import {field, input, numberInput, checkbox, select, deletion} from './dialog.js';
 import {link} from './topics.js';
 import {showMessages} from './messages.js';
@@ -148,6 +148,7 @@ async function showSettings(content, name, summary, {signal, fail}) {
   const search = searchField('Filter settings');
   let settings = [];
   let partitions = 1;
+  let topicId;
   const table = new Table({
     label: 'Settings',
     key: setting => setting.name,
@@ -167,6 +168,7 @@ async function showSettings(content, name, summary, {signal, fail}) {
     const topic = await summary.refresh();
     settings = topic.settings || [];
     partitions = topic.num_partitions;
+    topicId = topic.topic_id;
     update();
   };
   const patch = (body, query) => send('PATCH', path`topics/${name}`, {query, body});
@@ -203,10 +205,12 @@ async function showSettings(content, name, summary, {signal, fail}) {
     done: `Emptied ${name}`,
     next: refresh,
   });
-  const remove = () => openPlan({
+  const remove = id => openPlan({
     ...deletion(name),
     confirmWith: name,
-    request: (_, query) => send('DELETE', path`topics/${name}`, {query}),
+    content: [checkbox('erase', 'Also erase its messages from the object store now, so that it cannot be restored')],
+    request: (values, mode) => send('DELETE', path`topics/${name}`, {query: {...mode, topic_id: id, erase: 'erase' in values}}),
+    done: ({kept_in_store: [kept]}) => `Deleted ${name}` + (kept ? `. The object store keeps its messages until ${time(kept.until_ms)}` : ''),
     next: '#/topics',
   });
   search.addEventListener('input', update);
@@ -214,7 +218,7 @@ async function showSettings(content, name, summary, {signal, fail}) {
     div('filters', search,
       button('Add partitions', addPartitions),
       button('Empty the topic', empty, 'dangerous'),
-      button('Delete the topic', remove, 'dangerous')),
+      button('Delete the topic', () => remove(topicId), 'dangerous')),
     table.element);
   await every(15, signal, refresh, fail);
 }

@@ -57,6 +57,11 @@ public final class StorageCodec {
                 out.optional(restore.deletedSinceMs(), out::number);
                 yield 9;
             }
+            case StorageQuery.Erase(var topic, boolean isDryRun) -> {
+                out.text(topic);
+                out.flag(isDryRun);
+                yield 10;
+            }
             case StorageQuery.Verify(var topic, boolean isDeep, var cursor) -> {
                 out.text(topic);
                 out.flag(isDeep);
@@ -92,6 +97,7 @@ public final class StorageCodec {
                         in.flag(),
                         type == 9 && in.flag(),
                         type == 9 ? in.optional(in::longNumber) : null);
+            case 10 -> new StorageQuery.Erase(in.text(), in.flag());
             case 2 -> new StorageQuery.Verify(in.text(), in.flag(), in.text());
             case 3 -> new StorageQuery.Discard(in.text(), in.flag(), in.flag());
             default -> throw QUERY.unknownTypeError(type);

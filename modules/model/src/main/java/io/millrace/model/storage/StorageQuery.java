@@ -17,6 +17,13 @@ public sealed interface StorageQuery {
     /// @param includesMissing also give up the records of missing objects
     record Discard(String topic, boolean isDryRun, boolean includesMissing) implements StorageQuery {}
 
+    /// Deletes some of the objects of the deleted topics that had a name, without waiting for the end of the
+    /// history. The answer is [StorageAnswer.Discarded], with the number of those topics' partitions. Nothing is
+    /// left when it has no objects.
+    ///
+    /// @param isDryRun only check that it would work
+    record Erase(String topic, boolean isDryRun) implements StorageQuery {}
+
     /// The next step of a comparison of the store with the metadata. Any node can take any step.
     ///
     /// @param topic  empty for all topics

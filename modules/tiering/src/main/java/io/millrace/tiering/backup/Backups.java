@@ -10,6 +10,8 @@ import io.millrace.model.Failure;
 import io.millrace.model.Promise;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageQuery;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shards;
 import io.millrace.request.AutoTopicCreator;
@@ -302,6 +304,11 @@ public final class Backups {
     /// @return the groups that lack offsets afterwards, each with its first error
     public Promise<Map<String, Errors>> restoreGroups(List<GroupOffsets> groups) {
         return GroupRestore.write(cluster, groups);
+    }
+
+    /// See [StorageQuery.Erase].
+    public Promise<StorageAnswer> erase(StorageQuery.Erase query) {
+        return new TopicErasure(access, this, query).run();
     }
 
     public TopicSaving saving() {

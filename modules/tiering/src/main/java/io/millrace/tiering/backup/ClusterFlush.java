@@ -2,10 +2,8 @@ package io.millrace.tiering.backup;
 
 import static io.millrace.client.operation.StorageOperation.STORAGE;
 
-import io.millrace.config.TopicSettings;
 import io.millrace.log.producer.TransactionPosition;
 import io.millrace.metadata.image.PartitionState;
-import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
@@ -202,9 +200,7 @@ public final class ClusterFlush {
     }
 
     private boolean isTiered(Topic topic) {
-        var image = access.image();
-        return access.context().topicValues().apply(image, topic.name()).get(TopicSettings.REMOTE_STORAGE)
-                || image.remoteLogs().ofTopic(topic.id()).values().stream().anyMatch(RemoteLog::hasRecords);
+        return backups.saving().isTiered(access.image(), topic);
     }
 
     private Task<?> askLeaders() {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,19 @@ public record SavedTopics(
         var ends = ends(topic);
         return ends.size() == topic.partitions().size()
                 && ends.values().stream().allMatch(end -> end == 0);
+    }
+
+    /// Whether the backup is known to name every record that a topic has.
+    boolean hasAllRecords(Topic topic) {
+        return IntStream.range(0, topic.partitions().size())
+                .mapToObj(index -> new PartitionId(topic.id(), index))
+                .allMatch(id -> {
+                    var log = logs.get(id);
+                    long savedEnd = backup == null
+                            ? 0
+                            : backup.image().remoteLogs().of(id).endOffset();
+                    return log != null && log.end() <= Math.max(log.first(), savedEnd);
+                });
     }
 
     /// What the metadata keeps about one of the topics.

@@ -1,11 +1,15 @@
 package io.millrace.tiering.backup;
 
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.command.UndoCommand;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Deletion;
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicLock;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.image.UndoImage;
+import io.millrace.model.Failure;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -22,13 +26,15 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Saves topics in the store before they are deleted or replaced: locks them, lets their groups commit, uploads
 /// their last records, and takes a backup. Belongs to the first event loop.
 ///
-/// Invariant: no failure of the store prevents a deletion. The metadata records what was not saved.
+/// Invariant: no failure of the store prevents a deletion, unless its client asks for that. The metadata records
+/// what was not saved.
 public final class TopicSaving {
 
     /// Most consumers commit every five seconds.
@@ -57,11 +63,51 @@ public final class TopicSaving {
     }
 
     /// Saves topics if the store keeps a history, and then runs their deletion. Fails only without a controller.
-    public <T> Task<T> beforeDeletion(List<Uuid> topics, Duration commitWait, Supplier<Promise<T>> deletion) {
+    ///
+    /// @param ifUnsaved makes the result from the reason, in place of a deletion that would lose records; null to
+    ///     delete anyway
+    public <T> Task<T> beforeDeletion(
+            List<Uuid> topics,
+            Duration commitWait,
+            Supplier<Promise<T>> deletion,
+            @Nullable Function<String, T> ifUnsaved) {
         Function<SavedTopics, Task<T>> delete = saved -> record(Deletion.Kind.TOPIC, topics, saved)
                 .then(_ -> deletion.get().asTask());
         if (access.config().history().isZero()) return delete.apply(SavedTopics.nothing(NO_HISTORY));
-        return whileSaved(topics, commitWait, (saved, _) -> delete.apply(saved));
+        return whileSaved(topics, commitWait, (saved, _) -> {
+            if (ifUnsaved == null || !lacksRecords(saved, topics)) return delete.apply(saved);
+            LOG.warn("the topics {} are not deleted, since that could not be undone: {}", topics, saved.problem());
+            return Task.of(ifUnsaved.apply(saved.problem()));
+        });
+    }
+
+    private boolean lacksRecords(SavedTopics saved, List<Uuid> topics) {
+        var image = access.image();
+        return !saved.problem().isEmpty()
+                && topics.stream()
+                        .flatMap(id -> image.topic(id).stream())
+                        .anyMatch(topic -> isTiered(image, topic) && !saved.hasAllRecords(topic));
+    }
+
+    /// Tries the store, and says why topics could not be saved now. Empty if they could, or if no history is kept.
+    public Promise<String> findObstacle() {
+        if (access.config().history().isZero()) return Promise.completed("");
+        return probe().map(_ -> access.check().status().problem()).orElse(Failure::message);
+    }
+
+    private Task<?> probe() {
+        return access.awaitStart().then(_ -> access.within(PROBE_TIME, backups.probe()));
+    }
+
+    /// Whether the records of a topic belong in the store. Any loop.
+    public boolean isTiered(ClusterImage image, Topic topic) {
+        return access.context().topicValues().apply(image, topic.name()).get(TopicSettings.REMOTE_STORAGE)
+                || image.remoteLogs().ofTopic(topic.id()).values().stream().anyMatch(RemoteLog::hasRecords);
+    }
+
+    /// For how long at least the store keeps a deleted topic. Any loop.
+    public Duration keepTime() {
+        return access.config().history().plus(access.config().deleteDelay());
     }
 
     /// The same for the purge of the delayed records of a topic.
@@ -107,7 +153,7 @@ public final class TopicSaving {
     public <T> Task<T> whileSaved(
             List<Uuid> topics, Duration commitWait, BiFunction<SavedTopics, List<TopicLock>, Task<T>> work) {
         var groups = backups.runningGroups();
-        var probed = access.awaitStart().then(_ -> access.within(PROBE_TIME, backups.probe()));
+        var probed = probe();
         return locks.during(
                 topics,
                 false,

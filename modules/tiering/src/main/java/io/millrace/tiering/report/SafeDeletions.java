@@ -12,11 +12,13 @@ import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.tiering.backup.TopicSaving;
+import io.millrace.wire.operation.UndoObstacleOperation.Obstacle;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -45,14 +47,20 @@ public final class SafeDeletions {
     /// @param topics    that it [#covers]
     /// @param timeoutMs of the request; half of it is left after the wait for consumers
     /// @param deletion  runs on the loop of `caller`
+    /// @param ifUnsaved see [TopicSaving#beforeDeletion]
     /// @param failure   the result without a controller
     public <T> Promise<T> deleteTopics(
-            Shard caller, List<Uuid> topics, int timeoutMs, Supplier<Promise<T>> deletion, T failure) {
+            Shard caller,
+            List<Uuid> topics,
+            int timeoutMs,
+            Supplier<Promise<T>> deletion,
+            @Nullable Function<String, T> ifUnsaved,
+            T failure) {
         long maxMs = TopicSaving.COMMIT_WAIT.toMillis();
         var wait = Duration.ofMillis(timeoutMs > 0 ? Math.min(timeoutMs / 2, maxMs) : maxMs);
         return topics.isEmpty()
                 ? deletion.get()
-                : run(caller, (own, work) -> own.beforeDeletion(topics, wait, work), deletion, failure);
+                : run(caller, (own, work) -> own.beforeDeletion(topics, wait, work, ifUnsaved), deletion, failure);
     }
 
     /// The same for the delayed records of any topic.
@@ -63,6 +71,27 @@ public final class SafeDeletions {
                 .filter(topic -> covers(caller.image(), topic))
                 .map(topic -> run(caller, (own, work) -> own.beforePurge(topic.id(), work), purge, failure))
                 .orElseGet(purge);
+    }
+
+    /// Those of the topics whose deletion could not be undone now, although the store is meant to allow that.
+    public Promise<Obstacle> findObstacle(Shard caller, List<String> names) {
+        var own = saving;
+        var kept = names.stream()
+                .filter(name -> caller.image()
+                        .topic(name)
+                        .flatMap(topic -> keepTime(caller.image(), topic))
+                        .isPresent())
+                .toList();
+        if (own == null || kept.isEmpty()) return Promise.completed(Obstacle.NONE);
+        return shards.call(shards.all().getFirst(), caller, _ -> own.findObstacle(), () -> "the node is stopping")
+                .map(reason -> reason.isEmpty() ? Obstacle.NONE : new Obstacle(kept, reason));
+    }
+
+    /// For how long at least the store keeps the records of a topic after its deletion; empty if it has none.
+    public Optional<Duration> keepTime(ClusterImage image, Topic topic) {
+        return saving != null && covers(image, topic) && saving.isTiered(image, topic)
+                ? Optional.of(saving.keepTime())
+                : Optional.empty();
     }
 
     /// Why the backup before the deletion of a topic is incomplete; empty if it is complete, or none was wanted.

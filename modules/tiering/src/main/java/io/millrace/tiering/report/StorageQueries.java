@@ -71,6 +71,8 @@ public final class StorageQueries {
                         ? noStore()
                         : new VerificationStep(store.loops().of(shard).context(), orphanSearches.of(shard), verify)
                                 .run();
+            case StorageQuery.Erase erase ->
+                ifWritable(shard, own -> own.backups().erase(erase));
             case StorageQuery.Discard discard -> onFirstLoop(shard, own -> new DiscardStep(shards, own, discard).run());
         };
     }

@@ -46,7 +46,7 @@ final class RestoreWarnings {
                 .formatted(
                         Instant.ofEpochMilli(saved.wallMs()),
                         saved.ends().isEmpty() ? "" : " with up to %d records".formatted(records),
-                        saved.problem().isEmpty() ? "its backups have expired" : saved.problem()));
+                        saved.problem().isEmpty() ? "its backups have expired, or it was erased" : saved.problem()));
     }
 
     /// Compares what comes back of a deleted topic with what it had.

@@ -5,6 +5,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.UndoImage;
@@ -67,10 +68,25 @@ final class TopicSearch {
         return searched.then(_ -> readBackupOfDeletion()).then(_ -> {
             var source = found == null ? nameless : found;
             if (source == null) return Task.of(Optional.<TopicSource>empty());
-            return request.atMs() != null
-                    ? atTime(source, request.atMs())
-                    : withLaterPartitions(source).then(this::withLaterUploads);
+            return isErased(source).then(isErased -> {
+                if (isErased) return Task.of(Optional.<TopicSource>empty());
+                var atMs = request.atMs();
+                return atMs != null
+                        ? atTime(source, atMs)
+                        : withLaterPartitions(source).then(this::withLaterUploads);
+            });
         });
+    }
+
+    /// Backups still name the objects of a topic that was erased.
+    private Task<Boolean> isErased(TopicSource source) {
+        var id = source.topic().id();
+        boolean hadRecords = source.backup().image().remoteLogs().ofTopic(id).values().stream()
+                .anyMatch(RemoteLog::hasRecords);
+        if (!hadRecords || !access.image().wasDeleted(id)) return Task.of(false);
+        return access.store()
+                .list(ObjectKeys.prefix(id), "", access.loop())
+                .map(page -> page.entries().isEmpty());
     }
 
     /// A later backup may still have the topic, but no longer the offsets of its groups.

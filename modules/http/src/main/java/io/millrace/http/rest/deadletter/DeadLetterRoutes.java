@@ -128,7 +128,10 @@ public final class DeadLetterRoutes {
         var costs = wanted.isPreview()
                 ? CostSurvey.of(request.kafka(), purge.plan())
                 : DryRun.confirm(request, purge.plan(), Consent.NONE);
-        if (!wanted.isPreview()) purge.plan().runChecked(request.kafka());
+        var plan = DryRun.acceptsNoUndo(request, costs)
+                ? purge.plan()
+                : purge.plan().ifUndoable();
+        if (!wanted.isPreview()) plan.runChecked(request.kafka());
         return RestResponse.json(
                         200,
                         out -> out.startObject()

@@ -43,10 +43,17 @@ public final class DryRun {
             throws Problem, IOException, InterruptedException {
         if (request.flag("dry_run", false)) return respond(request, plan);
         var costs = confirm(request, plan, implied);
-        plan.runChecked(request.kafka());
+        (acceptsNoUndo(request, costs) ? plan : plan.ifUndoable()).runChecked(request.kafka());
         var response = result.handle(request);
         boolean areNotable = costs.hasLoss() || costs.has(Cost.Kind.ORDER) || costs.has(Cost.Kind.WRITES);
         return areNotable ? response.with(costs) : response;
+    }
+
+    /// Whether the request accepts that a deletion may be permanent, although the cluster has an object store.
+    ///
+    /// @param confirmed the costs to which it has consented
+    public static boolean acceptsNoUndo(RestRequest request, Costs confirmed) {
+        return confirmed.has(Cost.Kind.UNDO) || "true".equals(request.query().get(ALLOW_LOSS));
     }
 
     /// Checks a plan that the route runs itself, and returns its costs.

@@ -154,6 +154,12 @@ public final class Problem extends Exception {
             case Failure.NoSuchQueue _ ->
                 of(404, "no such queue", failure.detail(), "GET /api/v1/queues lists the queues");
             case Failure.Conflict(var detail, var advice) -> of(409, "conflict", detail, advice);
+            case Failure.NotUndoable _ ->
+                of(
+                        409,
+                        "loss needs consent",
+                        failure.detail(),
+                        "try again later; or if the loss is meant, repeat the request with ?allow_loss=true");
             case Failure.OutOfRange(var detail, var advice) -> of(400, "invalid setting", detail, advice);
             case Failure.NoSuchUser _ -> of(404, "no such user", failure.detail(), "list them with: GET /api/v1/users");
             case Failure.NoSuchNode _ -> of(404, "no such node", failure.detail(), "GET /api/v1/nodes lists the nodes");

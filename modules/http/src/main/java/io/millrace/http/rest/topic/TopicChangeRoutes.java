@@ -1,11 +1,17 @@
 package io.millrace.http.rest.topic;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
+import io.millrace.client.FieldNames;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.config.Setting;
 import io.millrace.client.config.TypedSettings;
+import io.millrace.client.plan.Consent;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.DeleteRecords;
+import io.millrace.client.topic.DeleteTopics;
+import io.millrace.client.topic.EraseTopics;
 import io.millrace.client.topic.PurgeDelayedRecords;
 import io.millrace.client.topic.TopicChange;
 import io.millrace.client.topic.TopicDeletion;
@@ -52,10 +58,26 @@ public final class TopicChangeRoutes {
 
     /// `DELETE topics/{topic}`.
     public static RestResponse delete(RestRequest request) throws Problem, IOException, InterruptedException {
+        var kafka = request.kafka();
         var name = request.parameter("topic");
-        if (request.flag("dry_run", false)) TopicMetadata.require(request.kafka(), name);
-        var deletion = TopicDeletion.of(List.of(name), ViewDefinition.all(request.kafka()));
-        return DryRun.runConfirmed(request, deletion.plan(), _ -> RestResponse.ofTree(200, deletion.toJson()));
+        boolean isDryRun = request.flag("dry_run", false);
+        boolean erases = request.flag("erase", false);
+        boolean isOnlyInStore = erases
+                && TopicMetadata.find(kafka, name, false).errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()
+                && EraseTopics.wasDeleted(kafka, name);
+        if (isDryRun && !isOnlyInStore) TopicMetadata.require(kafka, name);
+        var step = DeleteTopics.find(kafka, isOnlyInStore ? List.of() : List.of(name));
+        var wantedId = request.query().get("topic_id");
+        if (wantedId != null && !String.valueOf(step.ids().get(name)).equals(wantedId))
+            throw new ClientException(new Failure.Conflict(
+                    "topic %s does not have the id %s; nothing was deleted".formatted(name, wantedId),
+                    "it may have been created again: look at it before you delete it"));
+        var deletion = TopicDeletion.of(step, ViewDefinition.all(kafka), erases ? List.of(name) : List.of());
+        if (isDryRun) return DryRun.respond(request, deletion.plan());
+        var costs = DryRun.confirm(request, deletion.plan(), Consent.TO_CHANGE);
+        var keptUntil = deletion.run(kafka, DryRun.acceptsNoUndo(request, costs), _ -> {});
+        var response = RestResponse.ofTree(200, deletion.toJson(FieldNames.SNAKE_CASE, keptUntil));
+        return costs.hasLoss() ? response.with(costs) : response;
     }
 
     /// `DELETE topics/{topic}/messages`: the plan of `topic delete-records --before latest`.

@@ -1,0 +1,61 @@
+package io.millrace.client.topic;
+
+import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Cost;
+import io.millrace.client.plan.Effect;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.Step;
+import io.millrace.client.storage.StorageRequests;
+import io.millrace.model.access.Operation;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Deletes at once what the object store keeps of all deleted topics that had these names. Does nothing in a cluster
+/// without a store.
+public record EraseTopics(List<String> topics) implements Step {
+
+    /// Whether the cluster remembers a deleted topic of this name, whose records its store may keep.
+    public static boolean wasDeleted(RequestSender kafka, String topic) throws IOException, InterruptedException {
+        return new StorageRequests(kafka).erase(topic, true).partitions() > 0;
+    }
+
+    @Override
+    public String description() {
+        return Step.lines("erase from the object store all deleted topics named ", topics);
+    }
+
+    @Override
+    public List<Permission> permissions() {
+        return Stream.concat(
+                        Stream.of(Permission.onCluster(Operation.ALTER)),
+                        topics.stream().map(DeleteTopics::permission))
+                .toList();
+    }
+
+    @Override
+    public List<Effect> effects() {
+        return topics.stream()
+                .<Effect>map(topic -> new Effect.Known(new Cost(
+                        Cost.Kind.RECORDS,
+                        "the object store",
+                        "the records of %s will be erased, and cannot be restored".formatted(topic),
+                        null)))
+                .toList();
+    }
+
+    @Override
+    public void validate(RequestSender kafka) throws IOException, InterruptedException {
+        for (var topic : topics) new StorageRequests(kafka).erase(topic, true);
+    }
+
+    @Override
+    public void run(RequestSender kafka) throws IOException, InterruptedException {
+        var store = new StorageRequests(kafka);
+        for (var topic : topics) {
+            long objects;
+            do objects = store.erase(topic, false).objects();
+            while (objects > 0);
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.millrace.acceptance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.cli.CliRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Deletions on a node that has an object store, and otherwise the default settings.
+@MillraceOnly("Kafka cannot undo a deletion")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("full")
+@Tag("object-store")
+class UndoByDefaultScenario {
+
+    /// After all other tests, because the store stays down.
+    private static final int LAST = Integer.MAX_VALUE;
+
+    private static final List<String> VALUES = List.of("one", "two");
+
+    private Path folder;
+    private Path bucket;
+    private BrokerProcess node;
+    private Admin admin;
+    private HttpApi api;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws IOException {
+        folder = directory;
+        bucket = Files.createDirectory(directory.resolve("bucket"));
+        node = BrokerProcess.start(Map.of("object.store.url", "file://" + bucket));
+        admin = TestTopics.admin(node);
+        api = HttpApi.of(node);
+    }
+
+    @AfterAll
+    void stop() {
+        admin.close();
+        node.close();
+    }
+
+    @Test
+    void aTopicThatAKafkaClientHasDeletedComesBackWhole() {
+        fill("orders");
+        TestTopics.get(admin.deleteTopics(List.of("orders")).all());
+        run(0, "topic", "restore", "orders");
+        assertEquals(VALUES, node.values("orders"));
+    }
+
+    @Test
+    void aDeletionSaysHowLongTheRecordsStayAndCanEraseThemAfterwards() {
+        var objects = objectsOf(fill("salaries"));
+        var deletion = run(0, "topic", "delete", "salaries", "--yes");
+        assertTrue(deletion.err().contains("keeps the records of salaries until 20"), deletion::err);
+        assertTrue(hasFiles(objects));
+        node.awaitLog("\"action\":\"DeleteTopics\",\"on\":[\"topic salaries\"]");
+
+        run(2, "topic", "delete", "salaries", "--erase");
+        run(0, "topic", "delete", "salaries", "--erase", "--yes");
+
+        assertFalse(hasFiles(objects));
+        var restore = CliRun.at(node.bootstrap(), new byte[0], "topic", "restore", "salaries");
+        assertTrue(restore.exitCode() != 0 && restore.err().contains("erased"), restore::toString);
+    }
+
+    @Test
+    void theRestApiDeletesOnlyTheTopicThatWasShownAndErasesAllOfItsName() {
+        var first = fill("clicks");
+        long startMs = System.currentTimeMillis();
+        var kept =
+                api.expect(200, "DELETE", "topics/clicks?topic_id=" + first, "").at("/kept_in_store/0/until_ms");
+        assertTrue(kept.asLong() > startMs + Duration.ofDays(1).toMillis(), kept::toString);
+
+        var second = fill("clicks");
+        api.expect(409, "DELETE", "topics/clicks?topic_id=" + first, "");
+        assertEquals(VALUES, node.values("clicks"));
+
+        var erased = api.expect(200, "DELETE", "topics/clicks?erase=true", "");
+        assertEquals("clicks", erased.at("/erased/0").asText());
+        assertFalse(hasFiles(objectsOf(first)) || hasFiles(objectsOf(second)));
+    }
+
+    /// The store works, so only the node that runs the deletion can find out.
+    @Test
+    void recordsThatCannotBeUploadedAreDeletedOnlyWithConsent() {
+        fill("paused");
+        run(0, "config", "set", "--topic", "paused", "remote.log.copy.disable=true");
+        var refusal = run(2, "topic", "delete", "paused", "--yes");
+        assertTrue(refusal.err().contains("--allow-loss"), refusal::err);
+        run(0, "produce", "paused", "three");
+        assertEquals(List.of("one", "two", "three"), node.values("paused"));
+        api.expect(200, "DELETE", "topics/paused?allow_loss=true", "");
+    }
+
+    @Test
+    @Order(LAST - 1)
+    void aPurgeWhoseUploadFailsIsRefused() throws IOException {
+        var objects = objectsOf(fill("blocked"));
+        Files.createDirectories(bucket.resolve("topics"));
+        Files.writeString(objects, "a file is in the way of the uploads");
+        var refusal = run(2, "topic", "delete-records", "blocked", "--before", "latest", "--yes", "--timeout", "8s");
+        assertTrue(refusal.err().contains("has not got its records"), refusal::err);
+        assertEquals(VALUES, node.values("blocked"));
+    }
+
+    @Test
+    @Order(LAST)
+    void whileTheStoreIsDownOnlyKafkasClientsDeleteWithoutConsent() throws IOException {
+        fill("bills");
+        fill("mails");
+        run(0, "topic", "create", "empty");
+        Files.move(bucket, folder.resolve("unmounted"));
+
+        var refusal = run(2, "topic", "delete", "bills", "--yes");
+        assertTrue(refusal.err().contains("cannot be undone") && refusal.err().contains("--allow-loss"), refusal::err);
+        run(2, "topic", "delete-records", "bills", "--before", "latest", "--yes");
+        run(1, "topic", "delete", "bills", "--erase", "--allow-loss");
+        assertEquals(
+                "undo",
+                api.expect(409, "DELETE", "topics/bills", "")
+                        .at("/costs/0/kind")
+                        .asText());
+        api.expect(409, "DELETE", "topics/bills/messages", "");
+        assertEquals(VALUES, node.values("bills"));
+
+        run(0, "topic", "delete", "empty");
+        run(0, "topic", "delete", "bills", "--allow-loss");
+        TestTopics.get(admin.deleteTopics(List.of("mails")).all());
+    }
+
+    private Uuid fill(String topic) {
+        run(0, "topic", "create", topic);
+        for (var value : VALUES) run(0, "produce", topic, value);
+        return Uuid.fromString(api.get("topics/" + topic).required("topic_id").asText());
+    }
+
+    private Path objectsOf(Uuid topic) {
+        var hex = new UUID(topic.getMostSignificantBits(), topic.getLeastSignificantBits()).toString();
+        return bucket.resolve("topics").resolve(hex.replace("-", ""));
+    }
+
+    private static boolean hasFiles(Path directory) {
+        var children = directory.toFile().listFiles();
+        return children != null && Stream.of(children).anyMatch(child -> child.isFile() || hasFiles(child.toPath()));
+    }
+
+    private CliRun run(int exitCode, String... arguments) {
+        return CliRun.at(node.bootstrap(), new byte[0], arguments).exits(exitCode);
+    }
+}
