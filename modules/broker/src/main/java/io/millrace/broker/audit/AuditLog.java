@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
@@ -122,7 +123,11 @@ public final class AuditLog implements AuditTrail {
         if (!changed.isEmpty()) return new Subject(changed, true);
         boolean isChange = CHANGES.contains(api) || Interventions.includes(request, context.clientId());
         boolean isLogged = isChange || (LOG.isDebugEnabled() && RECORD_ACCESS.contains(api));
-        var names = isLogged ? namesIn(request) : List.<String>of();
+        if (!isLogged) return Subject.NONE;
+        // the id of a deleted topic means nothing to the reader of the log
+        var names = request instanceof DeleteTopicsRequestData deletion
+                ? AuditedNames.deletedTopics(deletion, context.image())
+                : namesIn(request);
         return names.isEmpty() ? Subject.NONE : new Subject(names, isChange);
     }
 

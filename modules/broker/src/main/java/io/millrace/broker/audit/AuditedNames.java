@@ -1,6 +1,8 @@
 package io.millrace.broker.audit;
 
 import io.millrace.broker.security.AclFields;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Topic;
 import io.millrace.request.login.DelegationTokenSecrets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -60,7 +62,7 @@ final class AuditedNames {
             case CreateTopicsRequestData r when !r.validateOnly() -> names(r.topics(), topic -> topic(topic.name()));
             case CreatePartitionsRequestData r
             when !r.validateOnly() -> names(r.topics(), topic -> topic(topic.name()));
-            case DeleteTopicsRequestData r -> deletedTopics(r);
+            case DeleteTopicsRequestData r -> deletedTopics(r, ClusterImage.EMPTY);
             case DeleteRecordsRequestData r -> names(r.topics(), topic -> topic(topic.name()));
             case AlterReplicaLogDirsRequestData r ->
                 names(r.dirs().stream().flatMap(dir -> dir.topics().stream()).toList(), topic -> topic(topic.name()));
@@ -156,9 +158,13 @@ final class AuditedNames {
         return name == null ? "any" : name;
     }
 
-    private static List<String> deletedTopics(DeleteTopicsRequestData request) {
+    /// @param image has the names of the topics that are given by id
+    static List<String> deletedTopics(DeleteTopicsRequestData request, ClusterImage image) {
         var topics = new ArrayList<>(names(request.topicNames(), AuditedNames::topic));
-        for (var topic : request.topics()) topics.add(topic(topic.name() == null ? topic.topicId() : topic.name()));
+        for (var topic : request.topics()) {
+            var known = image.readableTopic(topic.topicId()).map(Topic::name);
+            topics.add(topic(topic.name() == null ? known.orElse(topic.topicId().toString()) : topic.name()));
+        }
         return topics;
     }
 
