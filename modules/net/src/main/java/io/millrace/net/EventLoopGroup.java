@@ -96,8 +96,7 @@ public final class EventLoopGroup implements Dialer, AutoCloseable {
         return controlDriver().loop();
     }
 
-    /// After one of these, accepted connections drop the requests of clients that have gone. The node reports
-    /// them.
+    /// After one of these, accepted connections drop the requests of clients that have gone.
     public Interruptions interruptions() {
         return shared.interruptions();
     }

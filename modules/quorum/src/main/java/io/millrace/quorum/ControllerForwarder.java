@@ -138,8 +138,7 @@ final class ControllerForwarder {
         });
     }
 
-    /// A command may wait in the connection of a node that is cut off. Only the end of the connection withdraws
-    /// it.
+    /// A command may wait in the connection of a node that is cut off. Only closing that withdraws it.
     private void withdrawIfAbandoned(Requester requester, int node, Promise<RpcResult> outcome) {
         quorumLoop.schedule(REQUESTER_CHECK_NS, () -> {
             if (outcome.isDone()) return;

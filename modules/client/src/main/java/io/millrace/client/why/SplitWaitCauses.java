@@ -60,7 +60,7 @@ final class SplitWaitCauses {
         return new Cause(
                 Cause.Kind.SPLIT_WAIT_ENDED,
                 summary,
-                "A group that commits the offset after each record gets the new partitions, at the latest in its next run. If it needs no order, set split.wait.groups=existing on the topic for all new groups, or for this group:",
+                "A group that commits the offset after each record, or has a single member, gets the new partitions at the latest in its next run. If it needs no order, set split.wait.groups=existing on the topic for all new groups, or for this group:",
                 giveUpOrder(group));
     }
 

@@ -26,6 +26,7 @@ import io.millrace.coordinator.group.state.ConsumerGroupMember;
 import io.millrace.coordinator.group.state.ConsumerGroupRecord;
 import io.millrace.coordinator.group.state.ConsumerGroupRecord.GroupMetadata;
 import io.millrace.coordinator.group.state.ConsumerGroupUpdate;
+import io.millrace.coordinator.group.state.EarlierRuns;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCommand.AssignmentComputed;
@@ -113,6 +114,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
     private final GroupCoordinatorConfig config;
     private final GroupMemory memory;
     private final Map<String, Group> groups = new HashMap<>();
+    private final EarlierRuns earlierRuns = new EarlierRuns();
     private final OpenTransactions openTransactions = new OpenTransactions();
 
     /// Null until the shard is loaded; until then metadata changes are ignored.
@@ -141,7 +143,8 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             case Leave leave -> leave(leave, nowMs);
             case GroupCommand.Rejoin all -> RejoinRules.decide(groups.get(all.group()), all, context(nowMs), this);
             case FetchOffsets fetch -> StartOffsetRules.fetch(groups.get(fetch.group()), fetch, context(nowMs));
-            case SplitCommand split -> SplitWaitRules.decide(groups.get(split.group()), split, context(nowMs));
+            case SplitCommand split ->
+                SplitWaitRules.decide(groups.get(split.group()), split, context(nowMs), earlierRuns);
             case GroupCommand.FindCandidates find -> PausedFetchRules.decide(groups.values(), find, context(nowMs));
             case FindPositions find -> GroupPositionRules.decide(groups, find);
             case DeleteOffsets deletion -> OffsetDeletionRules.decide(groups.get(deletion.group()), deletion);
@@ -221,7 +224,9 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             case StateChanged changed -> classicGroup(record).setMetadata(changed.metadata());
         }
         var group = groups.get(record.group());
-        if (group != null && group.isEmpty()) group.offsets().forgetSplitProgress();
+        if (group == null || !group.isEmpty()) return;
+        earlierRuns.onEmpty(group);
+        group.offsets().forgetSplitProgress();
     }
 
     /// The number of groups.

@@ -394,13 +394,58 @@ class SplitGateTest {
     }
 
     @Test
-    void aWaitEndsAfterAnHourInWhichTheParentsAreNeitherFetchedNorCommitted() {
+    void aWaitLastsForAsLongAsTheParentsAreNeitherFetchedNorCommitted() {
         beginWith(Protocol.CONSUMER, OffsetLookups.NONE);
         reading = new ParentReading(OffsetLookups.NONE, ClientReport.NEVER, 30_000);
-        run(3_500_000);
+        run(3_700_000);
         assertEquals(PARENTS, readable());
-        run(200_000);
+        reading = new ParentReading(OffsetLookups.NONE, ClientReport.NEVER, 0);
+        run(5_000);
         assertEquals(ALL, readable());
+    }
+
+    /// @param committed -1 for a group that never commits
+    @ParameterizedTest
+    @CsvSource({"-1, 1, true", "9, 1, true", "4, 1, true", "-1, 2, false"})
+    void aJobThatHasLeftAtASplitGetsTheChildrenInItsNextRun(long committed, int members, boolean isReleased) {
+        growEarlier();
+        if (committed >= 0) for (int parent : PARENTS) commit(parent, committed);
+        reading = new ParentReading(OffsetLookups.NONE, ClientReport.NEVER, 0);
+        assertEquals(PARENTS, runJob(members));
+        for (int i = 0; i < 2; i++) assertEquals(isReleased ? ALL : PARENTS, runJob(members));
+    }
+
+    @Test
+    void aWaitDoesNotTimeOutForAMemberThatFetchesTheChildrenButNotTheRestOfItsParents() {
+        growEarlier();
+        classics.add(new ClassicConsumer(false, null, TOPIC));
+        run(2_000);
+        reading = new ParentReading(OffsetLookups.NONE, 600_000, ClientReport.NEVER);
+        for (int second = 0; second < 400; second++) {
+            assertEquals(PARENTS, readable());
+            run(1_000);
+        }
+    }
+
+    @Test
+    void aJobThatHasLeftBeforeTheSplitWaitsAgain() {
+        growEarlier();
+        reading = new ParentReading(OffsetLookups.NONE, 0, ClientReport.NEVER);
+        assertEquals(PARENTS, runJob(1));
+        reading = new ParentReading(OffsetLookups.NONE, ClientReport.NEVER, 0);
+        assertEquals(PARENTS, runJob(1));
+    }
+
+    /// The partitions that a job gets before it exits.
+    private Set<Integer> runJob(int members) {
+        for (int i = 0; i < members; i++) classics.add(new ClassicConsumer(false, null, TOPIC));
+        run(2_000);
+        fetch(ALL);
+        readable();
+        run(3_000);
+        var readable = readable();
+        stop();
+        return readable;
     }
 
     @Test

@@ -17,8 +17,7 @@ public final class ClientSocket {
     private final Interruptions interruptions;
 
     /// When the previous request was read, or else the connection accepted. Guarded by this object, like the next
-    /// field:
-    /// the requests of HTTP/2 have threads of their own.
+    /// field: the requests of HTTP/2 have threads of their own.
     private long heardNs;
 
     /// The last bytes of the client have arrived at this time or later.

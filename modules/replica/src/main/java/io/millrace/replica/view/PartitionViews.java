@@ -49,12 +49,10 @@ public final class PartitionViews implements PartitionExtension {
         return partition.extension(PartitionViews.class);
     }
 
-    /// Where a consumer of a view goes on if it asks for `offset`. `retention.consumers` deletes hidden records
-    /// that the consumer may not have fetched, so a deleted offset is no error there.
+    /// Where a consumer of a view goes on if it asks for `offset`. A deleted offset is no error: nobody can tell
+    /// any more whether its records were hidden, and a reset to the end would skip the matches that are left.
     public long resumeOffset(long offset) {
-        return offset < 0 || host.config().consumers().isEmpty()
-                ? offset
-                : Math.max(offset, partition.logStartOffset());
+        return offset < 0 ? offset : Math.max(offset, partition.logStartOffset());
     }
 
     /// A consumer reads through a filter. From now on, the leader selects records for it when it checks batches.

@@ -27,6 +27,7 @@ final class Comparison {
 
     private final Set<String> seen = new HashSet<>();
     private boolean hasDiffered;
+    private boolean hasLeftWaiting;
 
     Comparison(Cell cell, int workMs, SimulationContext simulation) {
         this.cell = cell;
@@ -89,6 +90,15 @@ final class Comparison {
     /// Whether there was a difference in an earlier phase, after which the twins may have committed differently.
     boolean hasDiffered() {
         return hasDiffered;
+    }
+
+    /// Whether the application has exited during a wait at a split, in an earlier phase.
+    boolean hasLeftWaiting() {
+        return hasLeftWaiting;
+    }
+
+    void onLeftWaiting() {
+        hasLeftWaiting = true;
     }
 
     void endPhase() {

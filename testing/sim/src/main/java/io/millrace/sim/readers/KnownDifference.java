@@ -20,7 +20,8 @@ enum KnownDifference {
     /// The same in a restore, whose report names the group.
     NAMED_BY_RESTORE,
 
-    /// A job exits because it is idle, in a wait at a split that no commit ends. Its coordinator reports that.
+    /// A job exits because it is idle, in its first wait at a split that no commit ends. Its coordinator reports
+    /// that.
     LEFT_WHILE_WAITING,
 
     /// A running member has a position without a leader epoch, and takes it to another leader of the new topic.
@@ -28,7 +29,11 @@ enum KnownDifference {
 
     /// A stopped group begins all partitions of the new topic at their first records. In the plain topic, it
     /// goes to the end of a partition in which it has not committed.
-    SKIPS_LESS;
+    SKIPS_LESS,
+
+    /// A reader of a view asks for a deleted offset, and gets the records that are left. In the plain topic, it
+    /// goes to the end.
+    GOES_ON_AFTER_DELETION;
 
     enum Phase {
         BEFORE,
@@ -68,7 +73,8 @@ enum KnownDifference {
                 kind == TopicKind.GROWN
                         && habit.stop() == Stop.WHEN_IDLE
                         && (facts.waits().contains(SplitWaitReport.State.ABANDONED)
-                                ? commitsTooLittle(habit) || comparison.tested.hasBegunAtEnd()
+                                ? !comparison.hasLeftWaiting()
+                                        && (commitsTooLittle(habit) || comparison.tested.hasBegunAtEnd())
                                 : comparison.hasDiffered()
                                         && (comparison.missed().isEmpty() || comparison.tested.hasBegunAtEnd()));
             case KEPT_POSITION ->
@@ -86,6 +92,11 @@ enum KnownDifference {
                         && comparison.cell.presence() != Cell.Presence.NEW
                         && comparison.skipped().isEmpty()
                         && comparison.hasNoRepetition();
+            case GOES_ON_AFTER_DELETION ->
+                kind == TopicKind.VIEW
+                        && comparison.twin.hasBegunAtEnd()
+                        && comparison.skipped().isEmpty()
+                        && (habit.start() == Start.RESUME || comparison.hasNoRepetition());
         };
     }
 

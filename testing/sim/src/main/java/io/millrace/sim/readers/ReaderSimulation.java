@@ -157,6 +157,7 @@ public final class ReaderSimulation implements Simulation {
             var facts = new KnownDifference.Facts(comparison, phase, site.size(), warnings, waits(comparison, topics));
             var text = "%s, %s: skipped %s, extra %s".formatted(comparison.cell, phase, skipped, extra);
             var known = KnownDifference.find(facts).orElseThrow(() -> new InvariantViolation("N5", text));
+            if (facts.waits().contains(SplitWaitReport.State.ABANDONED)) comparison.onLeftWaiting();
             simulation.trace(() -> "known difference %s: %s".formatted(known, text));
         }
         comparison.endPhase();

@@ -79,7 +79,21 @@ class NothingToReadTest {
     }
 
     @Test
-    void aDeletedMatchIsALossAndLeavesTheResetToTheClient() {
+    void aReaderOfAViewSkipsNoMatchIfHiddenRecordsAreDeletedBeforeTheirScan() {
+        site.commit("g", "v", 0, 0);
+        site.write("t", 0, "hidden", "hidden");
+        deleteAll();
+        writeMatch();
+
+        var fetched = sites.ok(site.client.fetch("v", 0, site.committed("g", "v", 0), IsolationLevel.READ_COMMITTED));
+
+        assertEquals(
+                2,
+                ((MemoryRecords) fetched.records()).records().iterator().next().offset());
+    }
+
+    @Test
+    void aDeletedMatchIsALoss() {
         site.commit("g", "v", 0, 0);
         site.write("t", 0, "hidden", "hidden");
         writeMatch();

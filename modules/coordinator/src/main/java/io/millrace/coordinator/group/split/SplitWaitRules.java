@@ -2,6 +2,7 @@ package io.millrace.coordinator.group.split;
 
 import io.millrace.coordinator.group.state.ClassicGroup;
 import io.millrace.coordinator.group.state.ClusterView;
+import io.millrace.coordinator.group.state.EarlierRuns;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupRecord;
@@ -40,13 +41,14 @@ public final class SplitWaitRules {
 
     /// @param group null if it does not exist
     public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
-            @Nullable Group group, SplitCommand command, Context context) {
+            @Nullable Group group, SplitCommand command, Context context, EarlierRuns earlierRuns) {
         if (group == null) return new Decision<>(List.of(new SplitRecord.Abandoned(command.group())), List.of());
         var update = new SplitUpdate(group, context);
         switch (command) {
             case SplitCommand.CheckSplits _ -> check(update);
             case SplitCommand.ParentScanned(var _, var parent, var empty) -> onScanned(update, parent, empty);
-            case SplitCommand.ReadersProbed probed -> UncommittedReadRules.onProbed(update, probed);
+            case SplitCommand.ReadersProbed probed ->
+                UncommittedReadRules.onProbed(update, probed, earlierRuns.of(group.id()));
         }
         return update.decision();
     }

@@ -24,6 +24,9 @@ import java.util.TreeSet;
 ///
 /// Both are guesses, because a fetch names no group, and clients fetch ahead of what they have processed.
 /// Invariant: a guess only ends a wait. It never becomes an offset that a client sees.
+///
+/// Invariant: a wait times out only for a member that has fetched past the split and goes on fetching. Time alone
+/// says nothing: a member may pause for as long as a database is down.
 final class UncommittedReadRules {
 
     /// For a group that has not committed in the parent, or lacks only its last record.
@@ -33,12 +36,16 @@ final class UncommittedReadRules {
     /// after which a member that is merely stuck leaves its group.
     private static final long STALLED_TIMEOUT_MS = 300_000;
 
-    /// Members that have raised `max.poll.interval.ms` get that time, up to this limit. It also ends the wait of
-    /// members that seem busy: they may have paused their partitions permanently.
+    /// Members that have raised `max.poll.interval.ms` get that time, up to this limit.
     private static final long MAX_TIMEOUT_MS = 3_600_000;
 
     /// At the splits of further growths, in the same wait.
     private static final long REPEATED_TIMEOUT_MS = 5_000;
+
+    /// For a single member whose group has left at this split before, without a commit. It may be a job that exits
+    /// when it is idle, and would never get the children. Its client returns records in the order of their
+    /// arrival.
+    private static final long RETURNING_TIMEOUT_MS = 1_000;
 
     /// A member that has not fetched for this long is busy, and may commit when it is done.
     private static final long MAX_FETCH_IDLE_MS = 5_000;
@@ -74,7 +81,8 @@ final class UncommittedReadRules {
         update.run(new GroupTask.ProbeReaders(group, parents, subscribedPartitions(update)));
     }
 
-    static void onProbed(SplitUpdate update, SplitCommand.ReadersProbed probed) {
+    /// @param earlier see [Activity#fetched]; of the earlier runs of the group
+    static void onProbed(SplitUpdate update, SplitCommand.ReadersProbed probed, Map<PartitionId, Long> earlier) {
         var wait = update.progress().currentWait();
         long pauseMs = wait == null ? 0 : (long) CHECKS_PER_PROBE * wait.intervalMs(update.nowMs());
         update.add(new SplitRecord.ProbeScheduled(probed.group(), update.nowMs() + pauseMs));
@@ -89,8 +97,8 @@ final class UncommittedReadRules {
             if (!update.gate().awaits(topic, index)) readable.put(parent, topic);
         }
         var activity = activity(update, wait, readable.keySet(), probed.ends());
-        if (timeOut(update, readable, activity))
-            activity = new Activity(update.nowMs(), activity.ends(), activity.backlog(), true);
+        if (timeOut(update, readable, activity, earlier))
+            activity = new Activity(update.nowMs(), activity.ends(), activity.backlog(), true, activity.fetched());
         update.add(new SplitRecord.ActivityChanged(probed.group(), activity));
     }
 
@@ -122,12 +130,25 @@ final class UncommittedReadRules {
         long backlog = 0;
         for (var end : ends.entrySet()) backlog += Math.max(0, end.getValue() - committed(update, end.getKey()));
         activeMs = backlog == before.backlog() ? Math.max(activeMs, behindMs) : update.nowMs();
-        return new Activity(activeMs, ends, backlog, before.hasTimedOut());
+        var fetched = new LinkedHashMap<PartitionId, Long>();
+        for (var parent : parents)
+            if (hasFetchedAll(parent)) fetched.put(parent.id(), parent.split().offset());
+        return new Activity(activeMs, ends, backlog, before.hasTimedOut(), fetched);
+    }
+
+    private static boolean hasFetchedAll(ProbedParent parent) {
+        var reading = parent.reading();
+        return !parent.split().isOpen()
+                && reading.pastAgeMs() != ClientReport.NEVER
+                && reading.pastAgeMs() <= reading.behindAgeMs();
     }
 
     /// Passes the splits at which the group has been idle for too long. Returns whether there are any.
     private static boolean timeOut(
-            SplitUpdate update, Map<ProbedParent, ClusterView.Topic> parents, Activity activity) {
+            SplitUpdate update,
+            Map<ProbedParent, ClusterView.Topic> parents,
+            Activity activity,
+            Map<PartitionId, Long> earlier) {
         long idleMs = update.nowMs() - activity.activeMs();
         boolean isAmidBacklog = activity.ends().entrySet().stream().anyMatch(end -> {
             long committed = committed(update, end.getKey());
@@ -135,16 +156,17 @@ final class UncommittedReadRules {
         });
         var released = new TreeMap<String, Set<Integer>>();
         parents.forEach((parent, topic) -> {
-            var reading = parent.reading();
-            long pausedAgeMs = update.nowMs() - update.progress().pausedMs(parent.id());
-            boolean hasFetchedAll =
-                    reading.pastAgeMs() != ClientReport.NEVER && reading.pastAgeMs() <= reading.behindAgeMs();
-            boolean isStalled =
-                    !parent.isAtLastRecord() && (!hasFetchedAll || isAmidBacklog || committed(update, parent.id()) > 0);
-            boolean isBusy = Math.min(pausedAgeMs, reading.pastAgeMs()) > MAX_FETCH_IDLE_MS;
-            long timeoutMs = isBusy ? MAX_TIMEOUT_MS : timeoutMs(isStalled, activity);
-            if (idleMs < Math.max(timeoutMs, raisedMaxPollMs(update, topic))) return;
             var split = parent.split();
+            long pausedAgeMs = update.nowMs() - update.progress().pausedMs(parent.id());
+            boolean isBusy = Math.min(pausedAgeMs, parent.reading().pastAgeMs()) > MAX_FETCH_IDLE_MS;
+            if (isBusy || !hasFetchedAll(parent)) return;
+            boolean isStalled = !parent.isAtLastRecord() && (isAmidBacklog || committed(update, parent.id()) > 0);
+            boolean isReturning = split.offset() <= earlier.getOrDefault(parent.id(), -1L)
+                    && update.members(topic).size() == 1;
+            long timeoutMs = isReturning
+                    ? RETURNING_TIMEOUT_MS
+                    : Math.max(timeoutMs(isStalled, activity), raisedMaxPollMs(update, topic));
+            if (idleMs < timeoutMs) return;
             update.assume(topic, split.parent(), split.offset());
             var children = released.computeIfAbsent(topic.name(), _ -> new TreeSet<>());
             for (int child = split.parent() + split.from(); child < split.to(); child += split.from())

@@ -61,9 +61,15 @@ public final class SplitProgress {
     /// @param ends     where that backlog ends: records that came later may keep a group busy for ever
     /// @param backlog  the number of offsets between its commits and these ends
     /// @param hasTimedOut whether a part of this wait has ended without a commit
-    public record Activity(long activeMs, Map<PartitionId, Long> ends, long backlog, boolean hasTimedOut) {
+    /// @param fetched  by parent, the offset of a split that it has fetched past without a commit
+    public record Activity(
+            long activeMs,
+            Map<PartitionId, Long> ends,
+            long backlog,
+            boolean hasTimedOut,
+            Map<PartitionId, Long> fetched) {
 
-        static final Activity NONE = new Activity(0, Map.of(), 0, false);
+        static final Activity NONE = new Activity(0, Map.of(), 0, false, Map.of());
     }
 
     private final Map<PartitionId, Scan> scans = new HashMap<>();
@@ -125,7 +131,8 @@ public final class SplitProgress {
                 + begunMs.size()
                 + pausedMs.size()
                 + offers.size()
-                + activity.ends().size();
+                + activity.ends().size()
+                + activity.fetched().size();
         return entries * Group.PARTITION_BYTES;
     }
 
