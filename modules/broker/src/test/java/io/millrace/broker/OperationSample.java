@@ -60,6 +60,7 @@ import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkSpec;
 import io.millrace.model.link.NamePatterns;
 import io.millrace.model.link.SourceConfig;
+import io.millrace.model.link.Uncopied;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.owner.OwnerChange;
 import io.millrace.model.owner.Ownership;
@@ -242,7 +243,10 @@ record OperationSample<Q, A>(
                 link(new LinkRequest.Verify("a", TOPIC, 1, 2), new LinkAnswer.Verified(1, 2, 3, 4, List.of("b"))),
                 link(new LinkRequest.Check("a", spec, config), checked),
                 link(new LinkRequest.Unfence(topics, false), plan, "link unfence t*"),
-                link(new LinkRequest.Unfence(topics, true), plan));
+                link(new LinkRequest.Unfence(topics, true), plan),
+                link(
+                        new LinkRequest.FindUncopied("a", topics),
+                        new LinkAnswer.Left(List.of(Uncopied.records("topic t", 3)))));
     }
 
     private static List<OperationSample<?, ?>> linkQueries() {

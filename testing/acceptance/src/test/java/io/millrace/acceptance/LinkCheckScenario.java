@@ -59,7 +59,13 @@ class LinkCheckScenario {
                                 && operator.type("link status old").out().contains("group hidden waits"));
                 assertShows(operator.type("link status old").out(), "let the link's user describe the group");
             }
-            assertShows(operator.type("link promote old --yes").exits(0).err(), expected);
+            assertShows(
+                    operator.type("link promote old --yes").exits(2).err(),
+                    "needs your consent: link old: the link's user may not describe every topic");
+            var refusal = HttpApi.of(millrace).expect(409, "POST", "links/old/promote", "");
+            assertShows(
+                    refusal.at("/costs").toString(), "hidden topics are not copied", "hidden groups get no offsets");
+            assertShows(operator.type("link promote old --allow-loss").exits(0).err(), expected);
         }
     }
 }

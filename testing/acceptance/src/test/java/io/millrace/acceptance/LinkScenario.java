@@ -300,6 +300,29 @@ class LinkScenario {
     }
 
     @Test
+    void aLinkThatHasNotCopiedEverythingIsDeletedOnlyIfTheLossIsAllowed() throws Exception {
+        for (var name : List.of("trial", "rest-trial", "current")) link(name);
+        for (var name : List.of("trial", "rest-trial")) leaveUncopied(name);
+
+        assertShows(west.type("link delete trial --yes").exits(2).err(), "2 records are not copied", "--allow-loss");
+        assertShows(west.type("link delete trial --yes --json").exits(2).err(), "2 records are not copied");
+        var refusal = westApi.expect(409, "DELETE", "links/rest-trial", "");
+        assertEquals(2, refusal.at("/costs/0/count").asInt());
+        assertShows(west.produce("trial", "early").exits(1).err(), "mirror");
+
+        west.run("link delete trial --allow-loss");
+        westApi.expect(200, "DELETE", "links/rest-trial?allow_loss=true", "");
+        west.run("link delete current --yes");
+    }
+
+    /// Pauses a link, and writes two more records to its source.
+    private void leaveUncopied(String topic) {
+        west.run("link pause " + topic);
+        west.awaitOutput("link status --json " + topic, "\"partition\":0,\"state\":\"paused\"");
+        east.produce(topic, "c", "d").exits(0);
+    }
+
+    @Test
     void theRestApiRunsALinkFromItsCreationToItsDeletion() {
         createTopic("rest");
         var body = json("{'name': 'rest', 'from': '" + east.bootstrap()
@@ -369,6 +392,22 @@ class LinkScenario {
         }
         west.produce("web", "c").exits(0);
         westApi.expect(404, "GET", "links/web", "");
+    }
+
+    @Test
+    void theConsoleAsksBeforeALinkLeavesRecordsBehind() throws Exception {
+        link("web-trial");
+        leaveUncopied("web-trial");
+        try (var browser = Browser.open()) {
+            browser.open(pair.west.httpUri("/#/links/web-trial"));
+            browser.clickText("Delete the link");
+            browser.clickText("Delete");
+            browser.awaitText("dialog .problem", "2 records are not copied");
+            westApi.expect(200, "GET", "links/web-trial", "");
+            browser.clickText("Delete anyway");
+            browser.awaitText("h1", "Links");
+        }
+        westApi.expect(404, "GET", "links/web-trial", "");
     }
 
     private void createInConsole(Browser browser) {

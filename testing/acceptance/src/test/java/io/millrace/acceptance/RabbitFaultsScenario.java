@@ -219,7 +219,7 @@ class RabbitFaultsScenario {
         rabbit.channel().queueDelete(shadow);
         commands.awaitStatus("flood", "is declared again");
         commands.run("link pause flood");
-        commands.run("link delete flood --yes");
+        commands.run("link delete flood --allow-loss");
         Await.until(
                 "the deletion",
                 () -> !rabbit.control("list_queues", "name").toString().contains(shadow));

@@ -62,7 +62,7 @@ class RabbitSafetyScenario {
         declare("other", "fanout", "");
         commands.createLink("renamed-in", "--shadow renamed --binding-key #");
         rabbit.publish("renamed", "eu.größe", ORDERS);
-        commands.awaitStatus("renamed-in", "30 carried");
+        commands.awaitStatus("renamed-in", "30 carried", "\"lagRecords\":0");
         commands.run("link delete renamed-in --yes");
         rabbit.control("set_cluster_name", "rabbit@second");
 
@@ -165,7 +165,7 @@ class RabbitSafetyScenario {
     }
 
     @Test
-    void aUserWhoMayNotSeeTheTypeIsWarnedOrShadowsThroughAFanoutExchange() throws Exception {
+    void aUserWhoMayNotSeeTheTypeMustConsentOrShadowThroughAFanoutExchange() throws Exception {
         declare("hidden", "topic", "#");
         rabbit.control("add_user", "reader", "secret");
         rabbit.control("set_permissions", "reader", "^millrace\\.", "^millrace\\.|^amq\\.default$", ".*");
@@ -173,9 +173,17 @@ class RabbitSafetyScenario {
         var options = "--binding-key # --local hidden --source-config " + login;
 
         assertRefused("bind a fanout exchange millrace.hidden", options.replace('#', '1') + " --shadow hidden");
-        commands.createLink("unchecked", options + " --shadow hidden");
+        var unchecked = commands.attempt(
+                "link create unchecked --yes --from %s %s --shadow hidden".formatted(rabbit.uri(), options));
+        assertTrue(unchecked.exits(2).err().contains("may take messages away"), unchecked::toString);
+        var body = """
+            {"name": "unchecked", "from": "%s", "source_config": {"username": "reader", "password": "secret"},
+             "bridge": {"shadow": "hidden", "binding-key": "#", "local": "hidden"}}""";
+        HttpApi.of(broker).expect(409, "POST", "links", body.formatted(rabbit.uri()));
+        commands.attempt("link status unchecked").exits(4);
+        commands.createLink("unchecked", options + " --shadow hidden --allow-loss");
         commands.awaitStatus("unchecked", "may take messages away");
-        commands.run("link delete unchecked --yes");
+        commands.run("link delete unchecked --allow-loss");
         rabbit.channel().exchangeDeclare("millrace.hidden", "fanout", true);
         rabbit.channel().exchangeBind("millrace.hidden", "hidden", "#");
         commands.createLink("hidden", options + " --shadow millrace.hidden");

@@ -113,8 +113,10 @@ class RabbitScenario {
         follow("--feed billing");
         assertEquals(List.of("order 7"), rabbit.takeBodies("billing", 1));
         assertPropertiesComeBack();
+        commands.awaitNoLag("billing-back");
         commands.run("link delete billing-back --yes");
 
+        for (var link : List.of("orders-out", "orders-in")) commands.awaitNoLag(link);
         follow("delete orders-out");
         broker.awaitLog("link orders-in: deleted queue");
         Await.until(

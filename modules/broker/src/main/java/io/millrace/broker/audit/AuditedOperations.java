@@ -21,7 +21,8 @@ public final class AuditedOperations {
 
     public static List<String> link(LinkRequest request) {
         return switch (request) {
-            case LinkRequest.Describe _, LinkRequest.Verify _, LinkRequest.Check _ -> List.of();
+            case LinkRequest.Describe _, LinkRequest.Verify _, LinkRequest.Check _, LinkRequest.FindUncopied _ ->
+                List.of();
             case LinkRequest.Create create -> create.isDryRun() ? List.of() : List.of("link create " + create.name());
             case LinkRequest.Alter alter -> List.of("link alter " + alter.name());
             case LinkRequest.Pause pause -> List.of("link pause " + pause.name());

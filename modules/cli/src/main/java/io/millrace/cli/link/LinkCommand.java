@@ -4,8 +4,10 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
 import io.millrace.client.link.LinkDocuments;
 import io.millrace.client.link.LinkRequests;
+import io.millrace.client.plan.Costs;
 import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
@@ -13,6 +15,7 @@ import io.millrace.model.link.LinkStatus;
 import io.millrace.model.link.MirrorStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +51,14 @@ abstract class LinkCommand extends AdminCommand {
         }
         if (differences.size() > MAX_WARNINGS)
             note("and %d more, which link check and --json show".formatted(differences.size() - MAX_WARNINGS));
+    }
+
+    /// Counts the losses of this command, and prints them. That can take long if the source is gone, so it is left
+    /// out if any loss is allowed already.
+    final Costs showLosses(LossConfirmation confirmation, Callable<Costs> losses) throws Exception {
+        var costs = confirmation.allowsLoss() ? Costs.of() : losses.call();
+        costs.lines().forEach(this::note);
+        return costs;
     }
 
     private void printJson(Map<String, @Nullable Object> document) {

@@ -2,8 +2,12 @@ package io.millrace.cli.link;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
+import io.millrace.client.link.LinkCosts;
 import io.millrace.client.link.LinkDraft;
 import io.millrace.client.link.LinkRequests;
+import io.millrace.client.plan.Costs;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -16,6 +20,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Example: millrace link create old --from kafka1:9092 --topics 'orders*' payments",
+            "A shadow of an exchange that cannot be checked needs consent; scripts use --allow-loss.",
             LinkCommand.CHECK_NOTE,
             LinkCommand.PLAN_JSON
         })
@@ -33,6 +38,9 @@ final class LinkCreate extends NamedLinkCommand {
     @Option(names = "--dry-run", description = "Only show what would be copied, and what not.")
     private boolean isDryRun;
 
+    @Mixin
+    private final LossConfirmation confirmation = new LossConfirmation();
+
     private final LinkDraft draft = new LinkDraft();
 
     @Override
@@ -47,6 +55,11 @@ final class LinkCreate extends NamedLinkCommand {
     @Override
     int execute(LinkRequests links) throws Exception {
         var request = draft.create(name, isDryRun);
+        if (!isDryRun) {
+            Callable<Costs> losses = () -> new LinkCosts(links).ofCreation(request);
+            confirmation.requireConsent(
+                    context(), LossConfirmation.ACCEPT_LOSS, showLosses(confirmation, losses), losses);
+        }
         var plan = links.plan(request);
         check(links, request.check());
         printPlan(plan, isDryRun);

@@ -1,14 +1,17 @@
 package io.millrace.cli.link;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.LossConfirmation;
+import io.millrace.client.link.LinkCosts;
 import io.millrace.client.link.LinkRequests;
+import io.millrace.client.plan.Costs;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkStatus;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.link.MirrorStatus;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +26,7 @@ import picocli.CommandLine.Option;
             "",
             "After --timeout, here 60s by default, the promotion is rolled back, and the exit code is 1.",
             "A Millrace source refuses writes from then on. At a Kafka source, stop the producers first.",
-            "Asks for confirmation; scripts use --yes.",
+            "Asks for confirmation; scripts use --yes. If selected records or offsets would not be copied, or the source does not tell, they need --allow-loss.",
             LinkCommand.CHECK_NOTE,
             LinkCommand.STATUS_JSON
         })
@@ -39,22 +42,26 @@ final class LinkPromote extends NamedLinkCommand {
     private boolean isDryRun;
 
     @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    private final LossConfirmation confirmation = new LossConfirmation();
 
     @Override
     int execute(LinkRequests links) throws Exception {
         var before = topics.of(links.describe(name));
         var mirrors = TopicSelection.attached(before);
         check(links, new LinkRequest.Check(name));
+        Callable<Costs> losses = () -> new LinkCosts(links).ofPromotion(name, topics.patterns());
+        var shown = showLosses(confirmation, losses);
         if (isDryRun) return printPreview(before, mirrors);
         if (mirrors.isEmpty() && !before.mirrors().isEmpty()) {
             printResult(before, "these topics are writable already");
             return ExitCode.OK;
         }
-        confirmation.require(
+        confirmation.requireConfirmation(
                 context(),
                 "Promote %s? Nothing more is copied from %s afterwards."
-                        .formatted(LinkText.size(mirrors), before.spec().from()));
+                        .formatted(LinkText.size(mirrors), before.spec().from()),
+                shown,
+                losses);
         var timeout = connectionOptions.timeoutOr(LinkRequests.PROMOTION_TIMEOUT);
         var begun = links.statusAfter(new LinkRequest.Promote(name, topics.patterns(), timeout.toMillis()));
         var earlier = before.mirrors().stream()

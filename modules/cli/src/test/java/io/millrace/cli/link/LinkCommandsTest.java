@@ -35,6 +35,7 @@ class LinkCommandsTest {
             new LinkAnswer.Plan("id", List.of(PlanItem.copied(PlanItem.Kind.TOPIC, "orders", "orders", "")));
     private static final LinkAnswer CHECKED =
             new LinkAnswer.Checked(List.of(new Difference(Difference.Kind.TOPIC, "old", "old is left out", "copy it")));
+    private static final LinkAnswer NOTHING_LEFT = new LinkAnswer.Left(List.of());
     private static final LinkAnswer COPYING = link(MirrorState.COPYING, State.COPYING);
 
     private static PartitionStatus partition(State state, @Nullable Trouble trouble) {
@@ -141,6 +142,8 @@ class LinkCommandsTest {
         var cluster = new ScriptedLinks(
                 COPYING,
                 CHECKED,
+                COPYING,
+                NOTHING_LEFT,
                 link(MirrorState.HOLDING, State.COPYING),
                 new LinkAnswer.Failed(Errors.NOT_CONTROLLER, "no controller"),
                 link(MirrorState.PROMOTED, State.WAITING),
@@ -152,7 +155,7 @@ class LinkCommandsTest {
 
         var run = cluster.run(new LinkPromote(), "east --yes").exits(0);
 
-        assertEquals(new LinkRequest.Promote("east", NamePatterns.ALL, 60_000), cluster.requests.get(2));
+        assertEquals(new LinkRequest.Promote("east", NamePatterns.ALL, 60_000), cluster.requests.get(4));
         assertContains(run.err(), "warning: old is left out", "copy it");
         assertContains(run.out(), "promoted 1 topic with 1 partition", "warning: stray records");
     }
@@ -162,6 +165,8 @@ class LinkCommandsTest {
         var cluster = new ScriptedLinks(
                 COPYING,
                 new LinkAnswer.Failed(Errors.INVALID_REQUEST, "an older release"),
+                COPYING,
+                NOTHING_LEFT,
                 link(MirrorState.HOLDING, State.COPYING),
                 link(MirrorState.COPYING, "a transaction is open", List.of(partition(State.COPYING, null))));
 
@@ -184,10 +189,13 @@ class LinkCommandsTest {
     @ParameterizedTest
     @CsvSource({"east, 2", "east --dry-run --yes, 0"})
     void nothingChangesWithoutConfirmationOrInADryRun(String arguments, int exitCode) throws Exception {
-        var checked = new ScriptedLinks(COPYING, CHECKED);
+        var checked = new ScriptedLinks(COPYING, CHECKED, COPYING, NOTHING_LEFT);
         checked.run(new LinkPromote(), arguments).exits(exitCode);
-        assertEquals(List.of(new LinkRequest.Describe("east"), new LinkRequest.Check("east")), checked.requests);
-        for (var command : List.of(new LinkFailover(), new LinkDelete(), new LinkResume())) {
+        assertEquals(new LinkRequest.FindUncopied("east", NamePatterns.ALL), checked.requests.getLast());
+        var deleted = new ScriptedLinks(COPYING, COPYING, NOTHING_LEFT);
+        deleted.run(new LinkDelete(), arguments).exits(exitCode);
+        assertEquals(new LinkRequest.FindUncopied("east", null), deleted.requests.getLast());
+        for (var command : List.of(new LinkFailover(), new LinkResume())) {
             var cluster = new ScriptedLinks(COPYING);
             cluster.run(command, arguments + (command instanceof LinkResume ? " --truncate" : ""))
                     .exits(exitCode);
@@ -201,6 +209,13 @@ class LinkCommandsTest {
         var fenced = new ScriptedLinks(PLAN);
         fenced.run(new LinkUnfence(), arguments).exits(exitCode);
         assertEquals(List.of(new LinkRequest.Unfence(NamePatterns.of("east"), true)), fenced.requests);
+    }
+
+    @Test
+    void anOlderNodeCannotTellWhatADeletionLeaves() throws Exception {
+        var cluster = new ScriptedLinks(COPYING, COPYING, new LinkAnswer.Failed(Errors.INVALID_REQUEST, "unknown"));
+
+        assertContains(cluster.run(new LinkDelete(), "east --yes").exits(2).err(), "cannot be told");
     }
 
     @Test

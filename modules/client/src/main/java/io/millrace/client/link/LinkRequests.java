@@ -10,6 +10,7 @@ import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkStatus;
+import io.millrace.model.link.Uncopied;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -62,6 +63,10 @@ public final class LinkRequests {
 
     public List<Difference> check(String name) throws IOException, InterruptedException {
         return send(new LinkRequest.Check(name), LinkAnswer.Checked.class).differences();
+    }
+
+    List<Uncopied> findUncopied(LinkRequest.FindUncopied request) throws IOException, InterruptedException {
+        return send(request, LinkAnswer.Left.class).uncopied();
     }
 
     /// The check that goes with another operation, which it must not fail: the node may run an older release.

@@ -7,6 +7,7 @@ import {command} from './command.js';
 import {field, openDialog, select, numberInput, deletion} from './dialog.js';
 import {count, plural, time} from './format.js';
 import {errorBox, taskButton} from './problem.js';
+import {withConsent} from './plan.js';
 import {STATE_COLUMNS, linkBadge, differenceList, isDetached, lagInMessages, lagInTime, patterns} from './link-parts.js';
 import {alter, topicsField} from './link-forms.js';
 
@@ -38,7 +39,7 @@ export async function show(container, {parts: [, name], signal, fail}) {
       replace(toolbar, actions(page));
       table.update(link.mirrors);
     },
-    post: async (action, body = {}) => page.update(await send('POST', path`links/${name}/${action}`, {body})),
+    post: async (action, body = {}, query = {}) => page.update(await send('POST', path`links/${name}/${action}`, {body, query})),
   };
   container.append(h('p', {class: 'path'}, anchor('#/links', 'Links')), h('h1', null, name), summary, toolbar, result, table.element);
   await every(2, signal, async () => page.update(await get(path`links/${name}`, {}, signal)), fail);
@@ -144,7 +145,8 @@ function promote(page) {
       paragraph('The last messages and offsets are copied, and the mirrors become writable. A Millrace source refuses writes from then on. At a Kafka source, stop the producers first.'),
       topicsField(), field('Roll back after, in seconds', numberInput('seconds', {min: 1, value: 60, required: true})),
       checked],
-    submit: values => page.post('promote', {topics: patterns(values.topics), timeout_ms: values.seconds * 1000}),
+    submit: values => withConsent('Promote', loss =>
+      page.post('promote', {topics: patterns(values.topics), timeout_ms: values.seconds * 1000}, {allow_loss: loss})),
   });
 }
 
@@ -164,8 +166,8 @@ function remove(link) {
   const mirrors = link.mirrors.filter(mirror => !isDetached(mirror));
   openDialog({
     ...deletion(link.name),
-    content: paragraph('Its topics stay.', mirrors.length > 0 && ` This fails over ${plural(mirrors.length, 'mirror')}: what is not copied yet stays missing.`),
-    submit: () => send('DELETE', path`links/${link.name}`),
+    content: paragraph('Its topics stay.', mirrors.length > 0 && ` This fails over ${plural(mirrors.length, 'mirror')}.`),
+    submit: () => withConsent('Delete', loss => send('DELETE', path`links/${link.name}`, {query: {allow_loss: loss}})),
     next: '#/links',
   });
 }

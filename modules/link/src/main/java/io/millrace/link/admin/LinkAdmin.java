@@ -1,6 +1,7 @@
 package io.millrace.link.admin;
 
 import io.millrace.link.check.LinkCheck;
+import io.millrace.link.check.UncopiedCheck;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.connection.SourceText;
@@ -83,6 +84,10 @@ public final class LinkAdmin {
                 spec == null
                         ? withLink(name, link -> LinkCheck.run(cluster, link, () -> sources.open(link, cluster.loop())))
                         : creation.check(name, spec, config);
+            case LinkRequest.FindUncopied find ->
+                withMirrors(
+                        find.name(),
+                        link -> UncopiedCheck.run(cluster, link, sources.open(link, cluster.loop()), find));
             case LinkRequest.Unfence unfence -> unfence(unfence);
         };
     }

@@ -31,7 +31,7 @@ record GroupCheck(LocalCluster cluster, SourceCluster source, Link link, Set<Str
     }
 
     /// Every broker checks the permission before it says that it is not the coordinator.
-    private Task<List<Difference>> hiddenGroups() {
+    Task<List<Difference>> hiddenGroups() {
         var probes = LinkCheck.probes(link.spec().groups());
         var request = new DescribeGroupsRequestData().setGroups(List.copyOf(probes.keySet()));
         return source.sendToAny(Call.of(request, 0, 5, DescribeGroupsResponseData.class))
@@ -47,7 +47,7 @@ record GroupCheck(LocalCluster cluster, SourceCluster source, Link link, Set<Str
     }
 
     /// With a prefix, groups of the same name normally run in both clusters.
-    private Task<List<Difference>> ownOffsets() {
+    Task<List<Difference>> ownOffsets() {
         if (!link.spec().prefix().isEmpty() || link.spec().groups().included().isEmpty()) return Task.of(List.of());
         return GroupRequests.list(cluster)
                 .then(own -> GroupRequests.list(source).then(theirs -> {

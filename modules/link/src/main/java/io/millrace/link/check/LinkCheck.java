@@ -35,7 +35,7 @@ public final class LinkCheck {
     private static final int MAX_DIFFERENCES = 200;
 
     /// Then the pending requests fail, so that the operator still gets an answer.
-    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(25);
+    static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(25);
 
     private LinkCheck() {}
 

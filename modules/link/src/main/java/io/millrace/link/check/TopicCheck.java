@@ -77,7 +77,7 @@ record TopicCheck(LocalCluster cluster, SourceCluster source, Link link, TopicPl
         return found;
     }
 
-    private Task<List<Difference>> hiddenTopics() {
+    Task<List<Difference>> hiddenTopics() {
         var probes = LinkCheck.probes(link.spec().topics());
         return source.metadata(probes.keySet())
                 .map(metadata -> metadata.topics().values().stream()

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /// Finds where the sources of mirrors end. The results are by the partitions of the mirrors.
-record SourceEnds(
+public record SourceEnds(
         LocalCluster cluster, SourceCluster source, Link link, SourceSnapshot snapshot, List<MirroredTopic> mirrors) {
 
     /// Fences a source that can be fenced. Then it fails until the ends are final.
@@ -91,7 +91,7 @@ record SourceEnds(
     }
 
     /// The high watermarks of all partitions that the sources have.
-    Task<Map<PartitionId, Long>> find() {
+    public Task<Map<PartitionId, Long>> find() {
         var addresses = new LinkedHashMap<PartitionId, PartitionAddress>();
         for (var mirror : mirrors)
             snapshot.metadata()

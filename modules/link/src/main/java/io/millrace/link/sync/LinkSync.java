@@ -78,7 +78,8 @@ public final class LinkSync {
         // before a failover, the operator has to know which topics are missing
         troubles.keySet().removeIf(part -> part != Part.TOPICS || link.mode() == Link.Mode.ENDED);
         var remedy = link.mode() == Link.Mode.ENDED
-                ? "if the source is switched off permanently, type `millrace link delete " + link.name() + "`"
+                ? "if the source is switched off permanently, type `millrace link delete " + link.name()
+                        + " --allow-loss`"
                 : "";
         troubles.put(Part.SOURCE, List.of(new Trouble(failure, remedy)));
     }

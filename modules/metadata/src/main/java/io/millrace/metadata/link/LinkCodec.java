@@ -14,6 +14,7 @@ import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.PlanItem;
+import io.millrace.model.link.Uncopied;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -107,6 +108,11 @@ public final class LinkCodec {
                 writeConfig(out, config);
                 yield 13;
             }
+            case LinkRequest.FindUncopied(var name, var promoted) -> {
+                out.text(name);
+                out.optional(promoted, given -> writePatterns(out, given));
+                yield 14;
+            }
         };
         return REQUEST.encode(type, out);
     }
@@ -127,6 +133,7 @@ public final class LinkCodec {
             case 11 -> new LinkRequest.Verify(in.text(), in.text(), in.number(), in.longNumber());
             case 12 -> new LinkRequest.Unfence(readPatterns(in), in.flag());
             case 13 -> new LinkRequest.Check(in.text(), in.optional(() -> readSpec(in)), readConfig(in));
+            case 14 -> new LinkRequest.FindUncopied(in.text(), in.optional(() -> readPatterns(in)));
             default -> throw REQUEST.unknownTypeError(type);
         });
     }
@@ -161,6 +168,14 @@ public final class LinkCodec {
                 out.list(differences, difference -> writeDifference(out, difference));
                 yield 6;
             }
+            case LinkAnswer.Left(var uncopied) -> {
+                out.list(uncopied, each -> {
+                    out.text(each.subject());
+                    out.text(each.text());
+                    out.number(each.count());
+                });
+                yield 7;
+            }
         };
         return ANSWER.encode(type, out);
     }
@@ -178,6 +193,7 @@ public final class LinkCodec {
             case 6 ->
                 new LinkAnswer.Checked(
                         in.list(() -> new Difference(in.choice(DIFFERENCES), in.text(), in.text(), in.text())));
+            case 7 -> new LinkAnswer.Left(in.list(() -> new Uncopied(in.text(), in.text(), in.longNumber())));
             default -> throw ANSWER.unknownTypeError(type);
         });
     }

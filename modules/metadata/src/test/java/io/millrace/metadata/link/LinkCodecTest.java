@@ -18,6 +18,7 @@ import io.millrace.model.link.PartitionStatus;
 import io.millrace.model.link.PlanItem;
 import io.millrace.model.link.SourceConfig;
 import io.millrace.model.link.Trouble;
+import io.millrace.model.link.Uncopied;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,8 @@ class LinkCodecTest {
                 new LinkRequest.Describe("l"),
                 new LinkRequest.Describe(null),
                 new LinkRequest.Pause("l"),
+                new LinkRequest.FindUncopied("l", TOPICS),
+                new LinkRequest.FindUncopied("l", null),
                 new LinkRequest.Check("l"),
                 new LinkRequest.Check("l", SPEC, CONFIG),
                 new LinkRequest.Resume("l", TOPICS, LinkRequest.Repair.TRUNCATE),
@@ -71,6 +74,7 @@ class LinkCodecTest {
         var answers = List.of(
                 new LinkAnswer.Failed(Errors.RESOURCE_NOT_FOUND, "no link"),
                 new LinkAnswer.Done(),
+                new LinkAnswer.Left(List.of(Uncopied.records("topic a", 3), Uncopied.unknown("l", "no answer"))),
                 new LinkAnswer.Checked(List.of(new Difference(Difference.Kind.GROUP, "g", "stale", "delete it"))),
                 new LinkAnswer.Plan("id", List.of(PlanItem.copied(PlanItem.Kind.VIEW, "a", "east.a", "note"))),
                 new LinkAnswer.Statuses(List.of(link)),

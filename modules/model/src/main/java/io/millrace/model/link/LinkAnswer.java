@@ -37,6 +37,14 @@ public sealed interface LinkAnswer {
         }
     }
 
+    /// What would stay behind at the source; empty if nothing would.
+    record Left(List<Uncopied> uncopied) implements LinkAnswer {
+
+        public Left {
+            uncopied = List.copyOf(uncopied);
+        }
+    }
+
     /// One step of a comparison. The comparison is complete when `nextOffset` reaches the `endOffset` of its first
     /// step, or of any later step.
     ///

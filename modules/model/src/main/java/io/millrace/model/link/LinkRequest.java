@@ -80,6 +80,12 @@ public sealed interface LinkRequest {
         }
     }
 
+    /// Finds the selected records and offsets that a promotion or the deletion of the link would leave behind, and
+    /// changes nothing; answered with [LinkAnswer.Left].
+    ///
+    /// @param promoted the topics of the promotion; null for the deletion
+    record FindUncopied(String name, @Nullable NamePatterns promoted) implements LinkRequest {}
+
     /// Sent to a source: topics take writes again, although another cluster has promoted them or has begun to.
     /// Answered with [LinkAnswer.Plan], which lists the topics.
     record Unfence(NamePatterns topics, boolean isDryRun) implements LinkRequest {}

@@ -2,8 +2,12 @@ package io.millrace.http.rest.link;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
+import io.millrace.client.link.LinkCosts;
 import io.millrace.client.link.LinkDocuments;
 import io.millrace.client.link.LinkRequests;
+import io.millrace.client.plan.Consent;
+import io.millrace.client.plan.Costs;
+import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
@@ -21,19 +25,21 @@ public final class LinkRoutes {
 
     private static final LinkDocuments DOCUMENTS = LinkDocuments.SNAKE_CASE;
 
+    private static final Set<String> CONSENT = Set.of(DryRun.ALLOW_LOSS);
+
     private LinkRoutes() {}
 
     public static void addTo(RouteTable routes) {
         add(routes, "GET", "links", LinkRoutes::list);
-        add(routes, "POST", "links", LinkRoutes::create);
+        add(routes, "POST", "links", CONSENT, LinkRoutes::create);
         add(routes, "POST", "links/unfence", LinkRoutes::unfence);
         add(routes, "GET", "links/{link}", LinkRoutes::describe);
         add(routes, "PATCH", "links/{link}", LinkRoutes::alter);
-        add(routes, "DELETE", "links/{link}", LinkRoutes::delete);
+        add(routes, "DELETE", "links/{link}", CONSENT, LinkRoutes::delete);
         add(routes, "POST", "links/{link}/pause", LinkRoutes::pause);
         add(routes, "POST", "links/{link}/resume", LinkRoutes::resume);
         add(routes, "POST", "links/{link}/forward", LinkRoutes::forward);
-        add(routes, "POST", "links/{link}/promote", LinkRoutes::promote);
+        add(routes, "POST", "links/{link}/promote", CONSENT, LinkRoutes::promote);
         add(routes, "POST", "links/{link}/failover", LinkRoutes::failover);
         add(routes, "POST", "links/{link}/reverse", LinkRoutes::reverse);
         add(routes, "POST", "links/{link}/check", LinkRoutes::check);
@@ -41,7 +47,11 @@ public final class LinkRoutes {
     }
 
     private static void add(RouteTable routes, String method, String path, Route route) {
-        routes.add(method, path, Set.of(), request -> {
+        add(routes, method, path, Set.of(), route);
+    }
+
+    private static void add(RouteTable routes, String method, String path, Set<String> parameters, Route route) {
+        routes.add(method, path, parameters, request -> {
             try {
                 return route.handle(request);
             } catch (ClientException e) {
@@ -86,6 +96,7 @@ public final class LinkRoutes {
                 "dry_run");
         if (body.name.isEmpty()) throw Problem.invalid("name is missing", "");
         var creation = checked(() -> body.draft.create(body.name, body.isDryRun));
+        if (!body.isDryRun) requireConsent(request, costs -> costs.ofCreation(creation));
         var plan = DOCUMENTS.plan(links(request).plan(creation), body.isDryRun);
         return RestResponse.ofTree(
                 body.isDryRun ? 200 : 201, DOCUMENTS.with(plan, links(request).checkIfPossible(creation.check())));
@@ -113,7 +124,8 @@ public final class LinkRoutes {
         return status(200, request, checked(() -> body.draft.alter(current.name(), current.spec())));
     }
 
-    private static RestResponse delete(RestRequest request) throws IOException, InterruptedException {
+    private static RestResponse delete(RestRequest request) throws Problem, IOException, InterruptedException {
+        requireConsent(request, costs -> costs.ofDeletion(name(request)));
         links(request).delete(name(request));
         return RestResponse.ofTree(200, Map.of("deleted", name(request)));
     }
@@ -134,6 +146,7 @@ public final class LinkRoutes {
 
     private static RestResponse promote(RestRequest request) throws Problem, IOException, InterruptedException {
         var body = LinkBody.of(request, "topics", "timeout_ms");
+        requireConsent(request, costs -> costs.ofPromotion(name(request), body.draft.selectedTopics()));
         var differences = links(request).checkIfPossible(new LinkRequest.Check(name(request)));
         var begun = links(request)
                 .statusAfter(new LinkRequest.Promote(name(request), body.draft.selectedTopics(), body.timeoutMs));
@@ -177,6 +190,19 @@ public final class LinkRoutes {
             step.differences().forEach(out::value);
             out.endArray().endObject();
         });
+    }
+
+    @FunctionalInterface
+    private interface Losses {
+
+        Costs find(LinkCosts costs) throws IOException, InterruptedException;
+    }
+
+    /// Counting can take long if the source is gone, so it is left out if any loss is allowed.
+    private static void requireConsent(RestRequest request, Losses losses)
+            throws Problem, IOException, InterruptedException {
+        if (request.option(DryRun.ALLOW_LOSS).filter("true"::equals).isEmpty())
+            DryRun.requireConsent(request, losses.find(new LinkCosts(links(request))), Consent.TO_CHANGE);
     }
 
     private static RestResponse status(int status, RestRequest request, LinkRequest wanted)

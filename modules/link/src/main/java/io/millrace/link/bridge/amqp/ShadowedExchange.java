@@ -34,7 +34,7 @@ public final class ShadowedExchange {
     public record Hazard(Trouble trouble, Harm harm) {}
 
     public enum Harm {
-        /// The user may not ask for the type. Earlier releases need no such permission, so the shadow is accepted.
+        /// The user may not ask for the type. A new shadow needs the operator's consent.
         UNCHECKED,
         /// A new shadow is refused.
         POSSIBLE,

@@ -11,6 +11,7 @@ import io.millrace.link.bridge.flow.BacklogAge;
 import io.millrace.link.bridge.flow.Flow;
 import io.millrace.link.bridge.flow.InboundFlow;
 import io.millrace.model.link.Lag;
+import io.millrace.model.link.PlanItem;
 import io.millrace.model.link.Trouble;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -57,7 +58,9 @@ final class Inbound implements Direction {
                 isNew ? new ShadowedExchange(topology, parts.spec()).hazard().orElse(null) : null;
         if (hazard == null) return note;
         if (hazard.harm() != ShadowedExchange.Harm.UNCHECKED) throw refusal(hazard.trouble());
-        return "%s. WARNING: %s".formatted(note, hazard.trouble().reason());
+        return PlanItem.withHazard(
+                note,
+                "%s (%s)".formatted(hazard.trouble().reason(), hazard.trouble().remedy()));
     }
 
     private static ClientException refusal(Trouble trouble) {
