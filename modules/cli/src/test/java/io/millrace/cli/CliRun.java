@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.millrace.cli.command.CommandContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +29,15 @@ public record CliRun(int exitCode, String out, String err) {
     /// Runs a command with the cluster at `bootstrap`.
     public static CliRun at(String bootstrap, byte[] input, String... args) {
         return of(Map.of("MILLRACE_BOOTSTRAP", bootstrap, "XDG_STATE_HOME", STATE), input, args);
+    }
+
+    /// Runs a command as on a terminal, at which a person types `answers`.
+    public static CliRun onTerminal(String bootstrap, InputStream answers, String... args) {
+        var out = new ByteArrayOutputStream();
+        var err = new ByteArrayOutputStream();
+        var environment = Map.of("MILLRACE_BOOTSTRAP", bootstrap, "XDG_STATE_HOME", STATE);
+        int exit = Main.run(CommandContext.of(answers, out, err, environment).onTerminal(), args);
+        return new CliRun(exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 
     public static CliRun of(String... args) {

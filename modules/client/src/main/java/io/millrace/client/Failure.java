@@ -22,7 +22,13 @@ public sealed interface Failure {
                         && code != Errors.UNKNOWN_TOPIC_ID
                         && code != Errors.THROTTLING_QUOTA_EXCEEDED;
             case TooManyWaiting _, TooManyKeys _, TooManyMembers _, NoMemory _, Stopping _ -> true;
-            case NoSuchQueue _, NoSuchNode _, Conflict _, NotUndoable _, OutOfRange _, SessionEnded _ -> false;
+            case NoSuchQueue _,
+                    NoSuchNode _,
+                    Conflict _,
+                    NotUndoable _,
+                    OrderUnchosen _,
+                    OutOfRange _,
+                    SessionEnded _ -> false;
             case NoSuchUser _, NoSuchSetting _, NotAShareGroup _, LockLost _, NotUpgraded _, TooManyGaps _ -> false;
             case NoSuchPartition _,
                     OffsetAfterEnd _,
@@ -150,6 +156,20 @@ public sealed interface Failure {
         @Override
         public String detail() {
             return "nothing was deleted in %s, because that could not be undone now: %s".formatted(subject, reason);
+        }
+    }
+
+    /// A topic would grow, and the user has not said whether its keys are to stay in order.
+    ///
+    /// @param areKeysKnown false if the topic could not be searched for keys
+    /// @param partitions   how many it has now
+    record OrderUnchosen(String topic, boolean areKeysKnown, long movedPercent, int partitions) implements Failure {
+        @Override
+        public String detail() {
+            return ("nothing was changed: %s %s keys; %d%% of them would move to another partition, and their new"
+                            + " records could be read before their older records")
+                    .formatted(
+                            topic, areKeysKnown ? "has" : "could not be searched in full, and may have", movedPercent);
         }
     }
 

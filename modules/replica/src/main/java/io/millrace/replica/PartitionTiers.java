@@ -219,6 +219,32 @@ public final class PartitionTiers extends ReplicaTiers {
         }
     }
 
+    /// The start offset that the partition would get now with another retention. Objects expire one by one, and
+    /// only their manifest tells how many; so if the oldest object would expire, the result is an upper bound.
+    ///
+    /// @param retentionMs    -1 for no limit
+    /// @param retentionBytes -1 for no limit
+    /// @param storeTimeMs    the time of the store's clock
+    public long startOffsetWith(long retentionMs, long retentionBytes, long storeTimeMs) {
+        long retained = local().firstRetainedOffset(retentionMs, retentionBytes, partition.highWatermark());
+        long start = retained > log.startOffset() ? retained : partition.logStartOffset();
+        var objects = remote().objects();
+        if (objects == null) return start;
+        long newerBytes = objects.bytes()
+                - objects.oldest().bytes()
+                + local().bytesFrom(Math.max(objects.offsets().end(), log.startOffset()));
+        boolean isOldestExpired =
+                (retentionMs >= 0 && storeTimeMs - objects.oldest().appendedMs() > retentionMs)
+                        || (retentionBytes >= 0 && newerBytes >= retentionBytes);
+        if (!isOldestExpired) return start;
+        // whatever follows the first segment that stays is within both limits
+        return Math.max(
+                start,
+                Math.min(
+                        objects.offsets().end(),
+                        local().segmentAt(retained).offsets().end()));
+    }
+
     /// The store has a copy of the local records before this offset.
     private long endOfUploaded() {
         var reader = replication.remoteReader();

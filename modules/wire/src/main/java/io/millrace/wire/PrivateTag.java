@@ -39,13 +39,14 @@ public enum PrivateTag {
     SEGMENT_AGE(20_002),
     /// The consumer group for which the records are read, as text.
     READER_GROUP(20_143),
-    /// A node only looks for records, so they do not count as consumed.
+    /// The sender only looks at the records or counts them, so they do not count as consumed.
     SCAN(20_146),
 
     // ListOffsets, DeleteRecords
     DELAYED_RECORDS(20_000),
     OFFSET_LOOKUPS(20_150),
     DELETED_ON_REQUEST(20_096),
+    RETENTION_PREVIEW(20_220),
 
     /// Asks each replica, also a follower, for the nanoseconds since a consumer last got records from it: an i64.
     UNREAD_TIME(20_131),

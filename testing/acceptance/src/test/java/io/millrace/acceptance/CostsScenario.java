@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,39 +84,33 @@ class CostsScenario {
     }
 
     @Test
-    void aScriptIsToldTheLossesFirstAndGoesOn() {
+    void theLossesArePrintedFirst() {
         assertEquals(
                 List.of(
-                        "loss: topic @: 6 of 10 records will be deleted: older than 7d",
-                        "loss: group @.g: 4 unread records in @ will be deleted: older than 7d",
-                        "setting: topic @: retention.ms unlimited -> 7d (the default)"),
-                costs("config unset retention.ms --topic @").lines().limit(3).toList());
+                        "loss: topic @: 2 of 10 records will be deleted: consumed by @.g",
+                        "setting: topic @: retention.consumers none -> @.g"),
+                costs("config set retention.consumers=@.g --topic @ --allow-loss")
+                        .lines()
+                        .limit(2)
+                        .toList());
     }
 
-    @Test
-    @Tag("full")
-    void aPersonAtAShellIsAskedBeforeALoss(@TempDir Path directory) {
-        var said = typeAndRefuse(directory, "$M config unset retention.ms --topic $T", 1);
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "$M topic alter $T -c retention.ms=1m",
+                "sh -c '$M config set retention.ms=1m --topic $T --json || exit'"
+            })
+    void whoeverHasATerminalIsAskedBeforeALoss(String line, @TempDir Path directory) {
+        var said = typeAndRefuse(directory, line, 2);
 
         assertTrue(said.contains("Accept this loss?"), said);
         assertEquals("-1", api.get("topics/" + topic).at("/config/retention.ms").asText());
     }
 
-    @Tag("full")
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "sh -c '$M config unset retention.ms --topic $T || exit'",
-                "exec $M apply -f shorter.yaml",
-                "$M config unset retention.ms --topic $T --json",
-                "$M group reset-offsets $T.g --to latest --execute"
-            })
-    void aScriptWithATerminalIsToldTheLossesAndGoesOn(String line, @TempDir Path directory) throws IOException {
-        Files.writeString(
-                directory.resolve("shorter.yaml"),
-                "topics: [{name: %s, config: {retention.ms: 86400000}}]".formatted(topic));
-
-        var said = typeAndRefuse(directory, line, 0);
+    @Test
+    void aResetIsItsOwnConfirmation(@TempDir Path directory) {
+        var said = typeAndRefuse(directory, "$M group reset-offsets $T.g --to latest --execute", 0);
 
         assertTrue(said.contains("loss: group " + topic) && !said.contains("[y/N]"), said);
     }
@@ -139,19 +134,23 @@ class CostsScenario {
     @Test
     void everyStricterSettingIsCounted() {
         var set = "config set --topic @ ";
-        assertCosts(set + "retention.ms=600000", "6 of 10 records", "from now on", "in use: topic @: written by http");
-        assertCosts(set + "retention.bytes=0B", "about 10 of 10 records");
+        assertCosts(
+                set + "retention.ms=600000", "10 present records", "from now on", "in use: topic @: written by http");
+        assertCosts(set + "retention.ms=1ms", ": 10 of 10 records", "8 unread records");
+        assertCosts(set + "retention.bytes=0B", ": 10 of 10 records");
         assertCosts(set + "cleanup.policy=compact", "up to 10 of 10 records");
         assertCosts(set + "retention.consumers=@.g", "2 of 10 records");
         assertCosts(set + "retention.consumers=*", "2 of 10 records");
-        assertCosts("config set --broker default log.retention.bytes=0B", "topic @: about 10 of 10", "loss: all nodes");
+        assertCosts("config set --broker default log.retention.bytes=0B", "topic @: 10 of 10", "all nodes");
     }
 
     @Test
     void aSettingThatTakesNothingIsNoLoss() {
         for (var change : List.of(
                 "--topic @ retention.ms=2592000000",
-                "--topic @ retention.bytes=1000000000",
+                // segments age by the time of their appends, and only whole segments go
+                "--topic @ retention.ms=1d",
+                "--topic @ retention.bytes=100B",
                 "--topic @ retention.ms=30ms cleanup.policy=",
                 "--broker default log.retention.ms=86400000")) {
             var said = costs("config set --dry-run " + change);
@@ -185,10 +184,93 @@ class CostsScenario {
         // the leader needs a moment to pass the offsets of the delayed record
         Await.until("three jobs", () -> costs("queue purge @.q --dry-run").contains("3 unfinished jobs"));
         assertCosts("queue delete @.q", "3 unfinished jobs", "1 delayed record", "2 of 2 dead letters");
-        assertCosts("queue purge @.q", "3 unfinished jobs", "all records (", "1 delayed record");
+        assertCosts("queue purge @.q", "3 unfinished jobs", "3 of 3 records", "1 delayed record");
         assertCosts("topic delayed purge @.q", "1 delayed record");
-        assertCosts("queue alter @.q --keep-dead 1d", "2 of 2 dead letters", "unlimited -> 1d");
+        assertCosts("queue alter @.q --keep-dead 1ms", "2 of 2 dead letters", "unlimited -> 1ms");
         assertCosts("queue alter @.q --ttl 1d", "3 unfinished jobs in @.q will expire");
+    }
+
+    @Test
+    void markersAndAbortedRecordsAreNoRecords() {
+        var transactional = TestTopics.create(broker, "costs-txn", 1);
+        try (var producer = broker.producer(Map.of("transactional.id", transactional))) {
+            producer.initTransactions();
+            for (int i = 0; i < 6; i++) {
+                producer.beginTransaction();
+                var _ = producer.send(new ProducerRecord<>(transactional, "v" + i));
+                producer.flush();
+                if (i == 5) producer.abortTransaction();
+                else producer.commitTransaction();
+            }
+        }
+        Await.until("the last marker", () -> Map.of(0, 12L).equals(TestTopics.endOffsets(broker, transactional)));
+        commit("@.g", transactional, 4);
+
+        assertCosts("topic delete " + transactional, ": 5 of 5 records", ": 3 unread records");
+        assertFalse(costs("topic delete --dry-run " + transactional).contains("read by"), "counting is no reading");
+    }
+
+    @Test
+    void onlyTheSegmentsThatRetentionTakesAreCounted() {
+        costs("config set --topic @ segment.ms=1ms");
+        for (int i = 0; i < 2; i++)
+            send(201, "POST", "topics/@/messages", "{'value': '%s'}".formatted("x".repeat(1000)));
+
+        assertCosts("config set --topic @ retention.bytes=1500B", ": 10 of 12 records", "8 unread records");
+    }
+
+    @Test
+    void theTopicOfTheRegistryHasSchemas(@TempDir Path directory) throws IOException {
+        var schema = Files.writeString(directory.resolve("int.avsc"), "\"int\"");
+        costs("schema register @ %s --registry %s".formatted(schema, broker.httpUri("")));
+
+        assertCosts("topic delete _schemas", "loss: schema registry");
+        assertCosts(
+                "config set --topic _schemas cleanup.policy=compact,delete retention.ms=7d", "loss: schema registry");
+        var refusal = send(409, "DELETE", "topics/_schemas/messages?dry_run=true", "");
+        assertTrue(refusal.at("/next").asText().contains("schema delete"), refusal::toString);
+    }
+
+    @Test
+    void aDiskQuotaBelowThePresentUseSaysThatProducersStop() {
+        assertCosts("quota set --prefix @ disk_bytes=100", "stop: topics that begin with @", "stops all producers");
+        assertEquals("", costs("quota set --prefix @ disk_bytes=1GiB --dry-run"));
+    }
+
+    @Test
+    void aTopicWithKeysGrowsOnlyAfterAChoice(@TempDir Path directory) throws IOException {
+        costs("topic alter @ --partitions 2");
+        send(201, "POST", "topics/@/messages", "{'key': 'k', 'value': 1}");
+        var file = directory.resolve("grown.yaml");
+        var entry = "topics: [{name: %s, partitions: %d%s}]";
+        Files.writeString(file, entry.formatted(topic, 3, ""));
+
+        for (var line :
+                List.of("topic alter @ -p 3 --allow-loss", "topic alter @ -p 3 --dry-run", "apply -f " + file)) {
+            var words = line.replace("@", topic).split(" ", -1);
+            var said =
+                    CliRun.at(broker.bootstrap(), new byte[0], words).exits(2).err();
+            assertTrue(said.contains("has keys") && said.contains("--no-keep-order"), said);
+        }
+        send(409, "PATCH", "topics/@", "{'num_partitions': 3, 'config': {'segment.ms': '2d'}}");
+        assertEquals(2, api.get("topics/" + topic).at("/num_partitions").asInt());
+
+        costs("topic alter @ --partitions 3 --no-keep-order");
+        send(200, "PATCH", "topics/@", "{'num_partitions': 4, 'keep_order': false}");
+        Files.writeString(file, entry.formatted(topic, 5, ", keep-order: false"));
+        costs("apply -f " + file);
+        costs("topic alter @ --partitions 10 -c partitions.keep.order=true");
+        assertFalse(api.get("topics/" + topic).at("/splits").isEmpty());
+    }
+
+    @Test
+    void delayedRecordsMayHaveKeys() {
+        costs("config set --topic @ delivery.delay=on");
+        send(201, "POST", "topics/@/messages", "{'key': 'k', 'value': 1, 'headers': {'deliver-after': '1d'}}");
+
+        var refusal = send(409, "PATCH", "topics/@", "{'num_partitions': 2}");
+
+        assertTrue(refusal.at("/detail").asText().contains("may have keys"), refusal::toString);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
 import io.millrace.request.activity.ClientActivity;
 import io.millrace.request.activity.ClientTable;
+import io.millrace.wire.PrivateTag;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -54,6 +55,8 @@ public final class ClientRecorder {
                 .activity(table(context.shard()), context.connection(), state.principal(), context.clientId(), nowNs);
         if (client == null) return null;
         client.onRequest(nowNs);
+        // counting records makes nobody a reader
+        if (request instanceof FetchRequestData && PrivateTag.SCAN.isIn(request)) return null;
         if (request instanceof ProduceRequestData) client.onProduce(bytes, nowNs);
         else if (request instanceof FetchRequestData fetch) state.client().onFetch(fetch.maxWaitMs(), nowNs);
         else if (request instanceof ShareFetchRequestData fetch) state.client().onFetch(fetch.maxWaitMs(), nowNs);

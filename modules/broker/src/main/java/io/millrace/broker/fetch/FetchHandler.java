@@ -9,7 +9,6 @@ import io.millrace.replica.Shards;
 import io.millrace.request.Access;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.ColdReads;
-import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
 import io.millrace.request.SessionLimits;
 import io.millrace.request.SessionMemory;
@@ -162,7 +161,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
                 isReadCommitted,
                 pauses,
                 FetchPauses.groupOf(context, request),
-                ConnectionState.isNode(context.connection()) && PrivateTag.SCAN.isIn(request),
+                PrivateTag.SCAN.isIn(request),
                 followsChanges ? caughtUp.of(context.shard()).of(context.connectionState()) : null);
         var rights = new ReadRights(context, positions);
         StalePositions.beforeFetch(context, rights.allowed());

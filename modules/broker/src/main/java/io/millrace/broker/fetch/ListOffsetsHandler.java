@@ -16,6 +16,7 @@ import io.millrace.request.RequestContext;
 import io.millrace.request.TimeSearch;
 import io.millrace.wire.DeletedOnRequestField;
 import io.millrace.wire.PrivateTag;
+import io.millrace.wire.RetentionPreviewField;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,6 +68,10 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
 
         int index() {
             return partition.partitionIndex();
+        }
+
+        Optional<RetentionPreviewField> preview() {
+            return partition.timestamp() == EARLIEST ? RetentionPreviewField.read(partition) : Optional.empty();
         }
 
         /// The end of the partition as the client sees it.
@@ -137,6 +142,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
                 index,
                 replica -> knownResponse(context, replica, requested),
                 (owner, partition) -> knownResponse(context, partition, requested)
+                        .or(() -> requested.preview().map(retention -> preview(context, partition, index, retention)))
                         .map(Promise::completed)
                         .orElseGet(() -> search(context, owner, partition, requested)),
                 code -> errorResponse(index, code));
@@ -161,7 +167,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
             return Optional.of(
                     offsetResponse(partition, index, requested.end(partition)).setLeaderEpoch(epoch));
         }
-        if (time == EARLIEST) return Optional.of(earliest(partition, requested));
+        if (time == EARLIEST)
+            return requested.preview().isPresent() ? Optional.empty() : Optional.of(earliest(partition, requested));
         if (time == EARLIEST_LOCAL)
             return Optional.of(
                     offsetResponse(partition, index, partition.tiers().localStartOffset()));
@@ -194,6 +201,13 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     private static ListOffsetsPartitionResponse earliest(Replica partition, PartitionRequest requested) {
         var start = offsetResponse(partition, requested.index(), partition.logStartOffset());
         return requested.wantsDeletions() ? DeletedOnRequestField.with(partition.deletedOnRequest(), start) : start;
+    }
+
+    private static ListOffsetsPartitionResponse preview(
+            RequestContext context, Partition partition, int index, RetentionPreviewField retention) {
+        long storeTimeMs = context.image().remoteLogs().clock().nowMs();
+        long start = partition.tiers().startOffsetWith(retention.ms(), retention.bytes(), storeTimeMs);
+        return PrivateTag.RETENTION_PREVIEW.add(emptyResponse(index).setOffset(start));
     }
 
     private static ListOffsetsPartitionResponse unreadTime(Replica replica, int index) {

@@ -35,7 +35,7 @@ record TopicEntry(
         Entry entry,
         String name,
         @Nullable Integer partitions,
-        boolean keepsOrder,
+        @Nullable Boolean keepsOrder,
         @Nullable Integer replicas,
         SortedMap<String, String> config) {
 
@@ -60,7 +60,7 @@ record TopicEntry(
                 entry,
                 entry.required("name"),
                 entry.count("partitions", MAX_PARTITIONS),
-                Boolean.TRUE.equals(entry.flag("keep-order")),
+                entry.flag("keep-order"),
                 entry.count("replicas", Short.MAX_VALUE),
                 config);
     }

@@ -56,7 +56,7 @@ public record CommandContext(
     }
 
     /// A copy whose streams count as a terminal.
-    CommandContext onTerminal() {
+    public CommandContext onTerminal() {
         return new CommandContext(in, out, err, environment, programName, true, true);
     }
 

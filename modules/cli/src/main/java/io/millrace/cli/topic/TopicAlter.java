@@ -63,8 +63,10 @@ final class TopicAlter extends AdminCommand {
 
     @Option(
             names = "--keep-order",
-            description = "With --partitions, a multiple of the current number: groups get every key in order.")
-    private boolean keepsOrder;
+            negatable = true,
+            description = "With --partitions: groups get every key in order, which needs a multiple of the current"
+                    + " number; or give the order up. A topic with keys needs one of the two.")
+    private @Nullable Boolean keepsOrder;
 
     @Option(
             names = {"-r", "--replicas", "--replication-factor"},
@@ -92,7 +94,7 @@ final class TopicAlter extends AdminCommand {
 
     @Override
     public void validate() throws CommandException {
-        if (keepsOrder && partitions == null)
+        if (keepsOrder != null && partitions == null)
             throw CommandException.usage(
                     "--keep-order needs --partitions N",
                     "for every later growth, use --config partitions.keep.order=true");

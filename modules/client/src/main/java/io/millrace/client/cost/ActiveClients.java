@@ -2,6 +2,7 @@ package io.millrace.client.cost;
 
 import static io.millrace.client.LimitedSender.ifAnswered;
 
+import io.millrace.client.KafkaSession;
 import io.millrace.client.RequestSender;
 import io.millrace.client.activity.ClientList;
 import io.millrace.client.activity.NodeSurvey;
@@ -26,8 +27,10 @@ final class ActiveClients {
 
     private ActiveClients() {}
 
-    /// @param mustBeComplete whether to say that clients may be missing
-    static List<Cost> of(RequestSender kafka, Set<String> topics, Set<String> groups, boolean mustBeComplete)
+    /// @param deleted those of the topics that are deleted
+    /// @param hasLoss whether the plan is known to lose something
+    static List<Cost> of(
+            RequestSender kafka, Set<String> topics, Set<String> groups, Set<String> deleted, boolean hasLoss)
             throws InterruptedException {
         if (topics.isEmpty() && groups.isEmpty()) return List.of();
         boolean isNarrow = groups.isEmpty() && topics.size() <= ClientQuery.MAX_TOPICS;
@@ -41,7 +44,13 @@ final class ActiveClients {
                 .forEach((topic, users) -> costs.add(cost("topic " + topic, "read by ", users)));
         byObject(clients, ClientReport.Names::groups, groups)
                 .forEach((group, users) -> costs.add(cost("group " + group, "used by ", users)));
-        if (mustBeComplete && list.filter(found -> found.gaps().isEmpty()).isEmpty())
+        if (!hasLoss)
+            byObject(clients, ClientReport.Names::writes, deleted).forEach((topic, users) -> {
+                var text = "it is empty, but an unknown number of records may arrive before the deletion";
+                if (users.stream().anyMatch(ActiveClients::isApplication))
+                    costs.add(new Cost(Kind.RECORDS, "topic " + topic, text, null));
+            });
+        if (hasLoss && list.filter(found -> found.gaps().isEmpty()).isEmpty())
             costs.add(new Cost(Kind.CLIENT, "clients that are hidden from you or not reported", "unknown", null));
         return costs;
     }
@@ -62,6 +71,11 @@ final class ActiveClients {
                 subject,
                 use + listed(clients.stream().map(ActiveClients::name).toList()),
                 (long) clients.size());
+    }
+
+    /// Millrace's own clients share their identities, so they seem connected also after they have ended.
+    static boolean isApplication(ClientIdentity client) {
+        return !List.of(KafkaSession.CLIENT_ID, ClientIdentity.COMMAND_LINE_ID).contains(client.clientId());
     }
 
     static String name(ClientIdentity client) {

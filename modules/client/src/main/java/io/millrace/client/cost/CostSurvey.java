@@ -14,7 +14,9 @@ import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
 import io.millrace.client.topic.DelayedRecordQueries;
+import io.millrace.client.topic.ReplicaSizes;
 import io.millrace.config.TopicSettings;
+import io.millrace.model.ByteSizeText;
 import io.millrace.wire.operation.UndoObstacleOperation.Obstacle;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +57,9 @@ public final class CostSurvey {
     /// By topic.
     private final Map<String, Set<String>> removedConsumers = new TreeMap<>();
 
+    /// In bytes, by the prefix of the topics.
+    private final Map<String, Long> diskLimits = new TreeMap<>();
+
     /// By group.
     private final Map<String, Predicate<TopicPartition>> deletedOffsets = new TreeMap<>();
 
@@ -85,6 +90,7 @@ public final class CostSurvey {
             case Effect.GroupDeleted(var group) ->
                 deletedOffsets.put(group, each -> !deletedTopics.contains(each.topic()));
             case Effect.GrownInOrder(var topic) -> grownTopics.add(topic);
+            case Effect.DiskLimited(var prefix, long bytes) -> diskLimits.put(prefix, bytes);
             case Effect.Known(var cost) -> costs.add(cost);
         }
     }
@@ -114,10 +120,11 @@ public final class CostSurvey {
         countRecords();
         countDelayedRecords();
         addMissingUndo();
+        addStoppedProducers();
         costs.addAll(OrderLimits.of(kafka, grownTopics));
         for (var topic : grownTopics) addStayingRecords(topic);
-        costs.addAll(
-                ActiveClients.of(kafka, usedTopics, changed(ConfigResource.Type.GROUP), new Costs(costs).hasLoss()));
+        costs.addAll(ActiveClients.of(
+                kafka, usedTopics, changed(ConfigResource.Type.GROUP), deletedTopics, new Costs(costs).hasLoss()));
         return new Costs(costs);
     }
 
@@ -153,8 +160,8 @@ public final class CostSurvey {
         for (var each : cutoffs.entrySet())
             losses.addCutoff(each.getKey(), each.getValue(), System.currentTimeMillis());
         for (var topic : deletedTopics) if (!deletedTopics.contains(topics.source(topic))) losses.addDeletedView(topic);
-        moves.forEach(losses::addMove);
-        deletedOffsets.forEach(losses::addDeletedOffsets);
+        for (var move : moves) losses.addMove(move);
+        for (var each : deletedOffsets.entrySet()) losses.addDeletedOffsets(each.getKey(), each.getValue());
     }
 
     private void countDelayedRecords() throws InterruptedException {
@@ -182,6 +189,21 @@ public final class CostSurvey {
                 .orElse(Obstacle.NONE);
         var text = "the deletion cannot be undone, because the object store cannot be used: " + obstacle.reason();
         for (var topic : obstacle.topics()) costs.add(new Cost(Kind.UNDO, "topic " + topic, text, null));
+    }
+
+    private void addStoppedProducers() throws InterruptedException {
+        var sizes = ifAnswered(() -> ReplicaSizes.ofPrefixes(kafka, diskLimits.keySet()))
+                .orElse(Map.of());
+        diskLimits.forEach((prefix, limit) -> {
+            var used = sizes.get(prefix);
+            if (used != null && used < limit) return;
+            var text = used == null
+                    ? "their size is unknown; if it is above %s, all producers stop at once"
+                            .formatted(ByteSizeText.format(limit))
+                    : "they take %s, so the quota of %s stops all producers at once"
+                            .formatted(ByteSizeText.format(used), ByteSizeText.format(limit));
+            costs.add(new Cost(Kind.WRITES, "topics that begin with " + prefix, text, used));
+        });
     }
 
     /// Delayed records do not move with their keys.

@@ -2,7 +2,6 @@ package io.millrace.client.cost;
 
 import static io.millrace.client.LimitedSender.ifAnswered;
 
-import io.millrace.client.KafkaSession;
 import io.millrace.client.RequestSender;
 import io.millrace.client.activity.ClientList;
 import io.millrace.client.activity.NodeSurvey;
@@ -110,8 +109,7 @@ final class OrderLimits {
                         .map(ClientReport::identity)
                         .filter(client -> !members.contains(List.of(client.clientId(), client.address())))
                         // Millrace's own readers begin with the parents
-                        .filter(client -> !List.of(KafkaSession.CLIENT_ID, ClientIdentity.COMMAND_LINE_ID)
-                                .contains(client.clientId()))
+                        .filter(ActiveClients::isApplication)
                         .map(ActiveClients::name));
         var throttled = clients.clients().stream()
                 .filter(client -> client.names().writes().contains(read) && client.throttling() != null)

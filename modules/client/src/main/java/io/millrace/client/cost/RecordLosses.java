@@ -1,6 +1,5 @@
 package io.millrace.client.cost;
 
-import io.millrace.client.config.Setting;
 import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.plan.Cost;
 import io.millrace.client.plan.Cost.Kind;
@@ -8,7 +7,9 @@ import io.millrace.client.plan.Effect;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.config.TopicSettings;
+import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.EmptyRange;
+import io.millrace.wire.RetentionPreviewField;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -66,13 +67,8 @@ final class RecordLosses {
     void addCutoff(Cutoff cutoff, List<String> names, long nowMs) throws InterruptedException {
         var firstKept = firstKept(cutoff, names, nowMs);
         for (var topic : names) {
-            if (isEndangered(topic, cutoff))
-                costs.add(new Cost(
-                        Kind.FUTURE_RECORDS,
-                        "topic " + topic,
-                        "from now on, unread records too " + cutoff.fate(),
-                        null));
-            var lost = topics.sum(topic, each -> countBetween(each, 0, firstKept.apply(each)));
+            var lost = count(topic, each -> countBetween(each, 0, firstKept.apply(each)));
+            if (isEndangered(topic, cutoff)) addLaterRecords(topic, cutoff, firstKept);
             if (lost.isZero()) continue;
             boolean isExpiry = cutoff instanceof Cutoff.Expired;
             if (!isExpiry) addRecords(topic, lost, cutoff);
@@ -91,9 +87,9 @@ final class RecordLosses {
                 .toList();
         return switch (cutoff) {
             case Cutoff.Before(var offset) -> each -> offset.applyAsLong(each.partition());
-            case Cutoff.OlderThan(long ageMs) -> topics.lookUp(partitions, Math.max(0, nowMs - ageMs))::get;
-            case Cutoff.Expired(long ageMs) -> firstKept(new Cutoff.OlderThan(ageMs), names, nowMs);
-            case Cutoff.BeyondSize(long bytes) -> topics.startsWithSize(names, bytes)::get;
+            case Cutoff.OlderThan(long ageMs) -> topics.startsWith(names, new RetentionPreviewField(ageMs, -1))::get;
+            case Cutoff.Expired(long ageMs) -> topics.lookUp(partitions, Math.max(0, nowMs - ageMs))::get;
+            case Cutoff.BeyondSize(long bytes) -> topics.startsWith(names, new RetentionPreviewField(-1, bytes))::get;
             case Cutoff.Consumed(var awaited) -> each -> firstUnconsumed(each, awaited);
             case Cutoff.OnlyInStore _ -> topics.lookUp(partitions, OffsetLookup.EARLIEST_LOCAL)::get;
             case Cutoff.Compacted _ -> _ -> Effect.END;
@@ -119,25 +115,47 @@ final class RecordLosses {
         return awaited.contains(TopicSettings.ALL_CONSUMERS) || awaited.contains(reader.group.group());
     }
 
-    /// A topic that never had a record has no producer yet.
+    /// Whether the cutoff will also take what it leaves now, and perhaps before it is read.
     private boolean isEndangered(String topic, Cutoff cutoff) {
         if (cutoff instanceof Cutoff.Consumed(var awaited))
             return !readersOf(topic).stream()
                     .allMatch(reader -> isAwaited(reader, awaited) || leaving.contains(reader.group.group()));
-        return topics.rules(topic).isEndangeredBy(cutoff)
-                && topics.partitions(List.of(topic)).stream()
-                        .anyMatch(each -> topics.bounds().endOffset(each) > 0);
+        return topics.rules(topic).isEndangeredBy(cutoff);
+    }
+
+    /// That is a loss only if the topic has such records now.
+    private void addLaterRecords(String topic, Cutoff cutoff, Function<TopicPartition, @Nullable Long> firstKept)
+            throws InterruptedException {
+        var left = count(topic, each -> {
+            var first = firstKept.apply(each);
+            return first == null ? null : countBetween(each, first, Effect.END);
+        });
+        var rule = "from now on unread records too";
+        if (left.isZero()) {
+            costs.add(new Cost(Kind.RETENTION, "topic " + topic, rule + " " + cutoff.fate(), null));
+            return;
+        }
+        var number = left.describe(topics.isCountExact(topic) ? "" : "up to ", "present record");
+        costs.add(new Cost(
+                Kind.FUTURE_RECORDS,
+                "topic " + topic,
+                "%s, and %s, %s".formatted(number, rule, cutoff.fate()),
+                left.total()));
+        addSchemas(topic);
+    }
+
+    private void addSchemas(String topic) {
+        var text = "its schemas are in topic %s, and will be lost; records that use them can no longer be decoded";
+        if (topic.equals(TopicNameRules.SCHEMAS))
+            costs.add(new Cost(Kind.SCHEMAS, "schema registry", text.formatted(topic), null));
     }
 
     private void addRecords(String topic, Tally lost, Cutoff cutoff) {
+        addSchemas(topic);
         boolean areDead = topics.hasDeadLetters(topic);
         var all = topics.sum(topic, each -> countBetween(each, 0, Effect.END));
-        boolean hasDelays = Setting.policy(topics.settings(topic)).allowsDelays();
-        var qualifier = hasDelays ? "up to " : qualifier(topic, cutoff);
         var number = (lost.isComplete() ? all : lost)
-                .describe(qualifier + lost.known() + " of ", areDead ? "dead letter" : "record");
-        if (hasDelays && lost.isComplete() && lost.equals(all) && cutoff instanceof Cutoff.Before)
-            number = "all records (%s)".formatted(all.describe("", "offset"));
+                .describe(qualifier(topic, cutoff) + lost.known() + " of ", areDead ? "dead letter" : "record");
         costs.add(new Cost(
                 areDead ? Kind.DEAD_LETTERS : Kind.RECORDS,
                 "topic " + topic,
@@ -146,7 +164,7 @@ final class RecordLosses {
     }
 
     /// Counts what a group skips. A group that has not read the topic skips nothing: it chooses where to begin.
-    void addMove(Effect.OffsetsMoved move) {
+    void addMove(Effect.OffsetsMoved move) throws InterruptedException {
         var group = find(move.group());
         if (group == null || !groups.topicsOf(move.group()).contains(move.topic())) return;
         var reader = new Reader(group, move.topic());
@@ -155,22 +173,23 @@ final class RecordLosses {
     }
 
     /// Counts the deleted offsets of a group, and the records after them.
-    void addDeletedOffsets(String name, Predicate<TopicPartition> isDeleted) {
+    void addDeletedOffsets(String name, Predicate<TopicPartition> isDeleted) throws InterruptedException {
         var group = find(name);
         if (group == null) return;
         var deleted = group.committed().keySet().stream().filter(isDeleted).toList();
-        PartitionOffsets.byTopic(deleted).forEach((topic, partitions) -> {
+        for (var inTopic : PartitionOffsets.byTopic(deleted).entrySet()) {
+            var topic = inTopic.getKey();
             var reader = new Reader(group, topic);
-            var offsets = new Tally(partitions.size(), true);
+            var offsets = new Tally(inTopic.getValue().size(), true);
             var text = "%s in %s will be deleted".formatted(offsets.describe("", "offset"), topic);
             costs.add(new Cost(Kind.OFFSETS, reader.subject(), text, offsets.total()));
             var behind = unread(reader, topic, each -> isDeleted.test(each) ? Effect.END : 0);
             addUnread(reader, behind, qualifier(topic, Cutoff.Before.END), "may never be delivered");
-        });
+        }
     }
 
     /// The records stay in the source, but the offsets in the view go.
-    void addDeletedView(String view) {
+    void addDeletedView(String view) throws InterruptedException {
         for (var reader : readersOf(topics.source(view)))
             addDeletedOffsets(reader.group.group(), each -> each.topic().equals(view));
         if (!groups.isComplete()) addUnknownGroups();
@@ -192,9 +211,10 @@ final class RecordLosses {
     }
 
     /// @param measured the reader's topic, or the source of its view
-    private Tally unread(Reader reader, String measured, Function<TopicPartition, @Nullable Long> end) {
+    private Tally unread(Reader reader, String measured, Function<TopicPartition, @Nullable Long> end)
+            throws InterruptedException {
         var jobs = groups.jobs().getOrDefault(reader.group.group(), Map.of());
-        return topics.sum(measured, each -> {
+        return count(measured, each -> {
             var count = countBetween(each, reader.position(each), end.apply(each), reader.emptyRange(each));
             var unfinished = jobs.get(new TopicPartition(reader.topic, each.partition()));
             return count == null || unfinished == null ? count : Long.valueOf(Math.min(count, unfinished));
@@ -212,21 +232,31 @@ final class RecordLosses {
                 unread.total()));
     }
 
+    /// Adds up records. Only a topic in which the offsets promise some is worth a scan.
+    private Tally count(String topic, Function<TopicPartition, @Nullable Long> records) throws InterruptedException {
+        if (topics.sum(topic, records).known() > 0) topics.scan(topic);
+        return topics.sum(topic, records);
+    }
+
     private @Nullable Long countBetween(TopicPartition partition, long first, @Nullable Long end) {
         return countBetween(partition, first, end, EmptyRange.NONE);
     }
 
     private @Nullable Long countBetween(TopicPartition partition, long first, @Nullable Long end, EmptyRange empty) {
         if (end == null) return null;
-        return empty.countOthers(
-                topics.bounds().clamp(partition, first), topics.bounds().clamp(partition, end));
+        long from = topics.bounds().clamp(partition, first);
+        long to = topics.bounds().clamp(partition, end);
+        return Math.min(empty.countOthers(from, to), topics.count(partition, from, to));
     }
 
-    /// Records are counted by their offsets, and views and compacted topics have gaps.
+    /// Precedes a count that is only an upper bound.
     private String qualifier(String topic, Cutoff cutoff) {
-        if (cutoff instanceof Cutoff.BeyondSize) return "about ";
-        boolean hasGaps = topics.isView(topic) || topics.rules(topic).policy().isCompacted();
-        return hasGaps || cutoff instanceof Cutoff.Compacted ? "up to " : "";
+        boolean isCutoffExact = switch (cutoff) {
+            case Cutoff.Compacted _ -> false;
+            case Cutoff.OlderThan _, Cutoff.BeyondSize _ -> !topics.rules(topic).isTiered();
+            case Cutoff.Before _, Cutoff.Expired _, Cutoff.Consumed _, Cutoff.OnlyInStore _ -> true;
+        };
+        return isCutoffExact && !topics.isView(topic) && topics.isCountExact(topic) ? "" : "up to ";
     }
 
     private List<Reader> readersOf(String topic) {

@@ -31,10 +31,9 @@ record RetentionRules(Function<String, Optional<String>> values) {
 
     private static final long UNLIMITED = Long.MAX_VALUE;
 
-    /// Lower limits hardly outlast the restart of a consumer, and are often numbers in the wrong unit.
+    /// A shorter retention takes all records so soon that they count as lost. It hardly outlasts the restart of a
+    /// consumer.
     private static final long MIN_SAFE_MS = Duration.ofHours(1).toMillis();
-
-    private static final long MIN_SAFE_BYTES = 1 << 20;
 
     /// What these rules take away, and the earlier rules did not.
     List<Cutoff> cutoffsSince(RetentionRules earlier) {
@@ -56,7 +55,7 @@ record RetentionRules(Function<String, Optional<String>> values) {
     boolean isEndangeredBy(Cutoff cutoff) {
         return switch (cutoff) {
             case Cutoff.OlderThan(long ageMs) -> ageMs < MIN_SAFE_MS || !policy().deletesByRetention();
-            case Cutoff.BeyondSize(long bytes) -> bytes < MIN_SAFE_BYTES || !policy().deletesByRetention();
+            case Cutoff.BeyondSize _ -> !policy().deletesByRetention();
             case Cutoff.Before _, Cutoff.Expired _, Cutoff.Consumed _, Cutoff.OnlyInStore _, Cutoff.Compacted _ ->
                 false;
         };

@@ -8,6 +8,7 @@ import io.millrace.client.config.Setting;
 import io.millrace.client.plan.Cost;
 import io.millrace.client.plan.Cost.Kind;
 import io.millrace.client.plan.Effect;
+import io.millrace.client.topic.ReplicaSizes;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.config.TopicSettings;
 import java.util.LinkedHashMap;
@@ -86,12 +87,12 @@ record SettingCosts(RequestSender kafka, SurveyedTopics topics, List<Cost> costs
                 present.map(count -> count - wanted).orElse(null)));
     }
 
-    /// A stricter default is always a loss: it also holds for the topics that the user may not see.
+    /// A stricter default also holds for the topics that the user may not see.
     private void addDefaults(SettingChange change) throws InterruptedException {
         var stricter = cutoffsOfDefaults(change, Map.of());
         for (var cutoff : stricter)
             costs.add(new Cost(
-                    Kind.FUTURE_RECORDS,
+                    Kind.RETENTION,
                     change.subject(),
                     "in every topic with the default, records " + cutoff.fate(),
                     null));
@@ -99,6 +100,7 @@ record SettingCosts(RequestSender kafka, SurveyedTopics topics, List<Cost> costs
                 .filter(topic -> !topic.isInternal())
                 .map(MetadataResponseTopic::name)
                 .toList();
+        if (!stricter.isEmpty() && !areAllTopics(names)) addUnknown("topics that are hidden from you");
         topics.describe(names, List.of());
         for (var topic : names) {
             var settings = topics.settings(topic);
@@ -109,6 +111,13 @@ record SettingCosts(RequestSender kafka, SurveyedTopics topics, List<Cost> costs
                     .toList();
             for (var cutoff : cutoffsOfDefaults(change, Setting.values(own))) cutoffs.accept(topic, cutoff);
         }
+    }
+
+    /// Whoever may describe the cluster gets the replicas of all topics.
+    private boolean areAllTopics(List<String> names) throws InterruptedException {
+        return ifAnswered(() -> ReplicaSizes.of(kafka))
+                .filter(sizes -> sizes.isComplete() && Set.copyOf(names).containsAll(sizes.topicsWithRecords()))
+                .isPresent();
     }
 
     /// A partition that has objects in the store stays tiered if only the default changes.

@@ -3,17 +3,20 @@ package io.millrace.client.cost;
 import static io.millrace.client.LimitedSender.ifAnswered;
 
 import io.millrace.client.Call;
+import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.config.Setting;
 import io.millrace.client.deadletter.DeadLetterSelection;
 import io.millrace.client.offset.OffsetBounds;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionOffsets;
-import io.millrace.client.topic.PartitionSizes;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.config.TopicSettings;
 import io.millrace.config.ViewSettings;
+import io.millrace.wire.PrivateTag;
+import io.millrace.wire.RetentionPreviewField;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -21,9 +24,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
@@ -41,10 +46,15 @@ final class SurveyedTopics {
                             DeadLetterSelection.TOPIC_SETTING))
             .toList();
 
+    /// Further topics are counted by their offsets.
+    private static final Duration MAX_SCAN_TIME = Duration.ofSeconds(2);
+
     private final RequestSender kafka;
+    private final Map<String, OccupiedOffsets> stored = new HashMap<>();
     private final Map<String, MetadataResponseTopic> metadata = new HashMap<>();
     private final Map<String, List<Setting>> settings = new HashMap<>();
     private final OffsetBounds bounds = new OffsetBounds(new HashMap<>(), new HashMap<>());
+    private long scanNs;
 
     SurveyedTopics(RequestSender kafka) {
         this.kafka = kafka;
@@ -82,21 +92,61 @@ final class SurveyedTopics {
                 .orElse(Map.of());
     }
 
-    /// Estimates the first offsets that partitions of this size keep, from the average size of a record on disk.
-    Map<TopicPartition, Long> startsWithSize(Collection<String> topics, long limitBytes) throws InterruptedException {
+    /// The first offsets that the leaders would keep with this retention. Leaves out the partitions that are not
+    /// answered, or whose leaders cannot tell.
+    Map<TopicPartition, Long> startsWith(Collection<String> topics, RetentionPreviewField retention)
+            throws InterruptedException {
+        var byLeader = new HashMap<Integer, Map<String, ListOffsetsTopic>>();
+        TopicMetadata.partitions(metadata(topics)).forEach((each, state) -> {
+            if (state.leaderId() < 0 || isEmpty(each)) return;
+            var asked = new ListOffsetsPartition()
+                    .setPartitionIndex(each.partition())
+                    .setTimestamp(OffsetLookup.EARLIEST);
+            byLeader.computeIfAbsent(state.leaderId(), _ -> new HashMap<>())
+                    .computeIfAbsent(each.topic(), name -> new ListOffsetsTopic().setName(name))
+                    .partitions()
+                    .add(retention.addTo(asked));
+        });
+        var responses = NodeRequests.sendToAll(byLeader.keySet(), leader -> {
+            var asked = List.copyOf(byLeader.getOrDefault(leader, Map.of()).values());
+            return kafka.send(
+                    leader,
+                    Call.of(new ListOffsetsRequestData().setReplicaId(-1).setTopics(asked)),
+                    kafka.timeout());
+        });
         var starts = new HashMap<TopicPartition, Long>();
-        var sizes = ifAnswered(() -> PartitionSizes.of(kafka, metadata(topics)));
-        var tiered = topics.stream().filter(topic -> rules(topic).isTiered()).collect(Collectors.toSet());
-        var localStarts = lookUp(partitions(tiered), OffsetLookup.EARLIEST_LOCAL);
-        for (var each : partitions(topics)) {
-            var first = (tiered.contains(each.topic()) ? localStarts : bounds.startOffsets()).get(each);
-            long bytes = sizes.flatMap(known -> known.ofPartition(each.topic(), each.partition()))
-                    .orElse(0L);
-            long end = bounds.endOffset(each);
-            if (first != null && first < end && bytes > 0)
-                starts.put(each, end - (long) ((double) limitBytes / bytes * (end - first)));
-        }
+        for (var response : responses.values())
+            for (var topic : response.topics())
+                for (var each : topic.partitions())
+                    if (PrivateTag.RETENTION_PREVIEW.isIn(each))
+                        starts.put(new TopicPartition(topic.name(), each.partitionIndex()), each.offset());
         return starts;
+    }
+
+    private boolean isEmpty(TopicPartition partition) {
+        return bounds.endOffset(partition) <= bounds.startOffset(partition);
+    }
+
+    /// Finds out which offsets of a measured topic have records, unless that was tried or has taken too long.
+    void scan(String topic) throws InterruptedException {
+        var described = metadata.get(topic);
+        if (described == null || stored.containsKey(topic) || scanNs >= MAX_SCAN_TIME.toNanos()) return;
+        long beganNs = System.nanoTime();
+        stored.put(
+                topic, ifAnswered(() -> OccupiedOffsets.scan(kafka, described)).orElse(OccupiedOffsets.UNKNOWN));
+        scanNs += System.nanoTime() - beganNs;
+    }
+
+    /// The records of a measured partition from `first` to before `end`; see [#isCountExact].
+    long count(TopicPartition partition, long first, long end) {
+        return stored.getOrDefault(partition.topic(), OccupiedOffsets.UNKNOWN).count(partition.partition(), first, end);
+    }
+
+    /// False if counts in the topic are upper bounds, because they include offsets that were not scanned.
+    boolean isCountExact(String topic) {
+        var records = stored.getOrDefault(topic, OccupiedOffsets.UNKNOWN);
+        return partitions(List.of(topic)).stream()
+                .allMatch(each -> isEmpty(each) || records.isExact(each.partition(), bounds.endOffset(each)));
     }
 
     /// Adds up a figure over the partitions of a measured topic that are not empty.
@@ -107,7 +157,7 @@ final class SurveyedTopics {
         var sum = new Tally(0, !partitions.isEmpty() || isMissing(topic));
         for (var each : partitions)
             if (!bounds.endOffsets().containsKey(each)) sum = sum.plus(null);
-            else if (bounds.endOffset(each) > bounds.startOffset(each)) sum = sum.plus(figure.apply(each));
+            else if (!isEmpty(each)) sum = sum.plus(figure.apply(each));
         return sum;
     }
 

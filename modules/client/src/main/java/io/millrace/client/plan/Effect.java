@@ -43,6 +43,9 @@ public sealed interface Effect {
     /// A group is deleted with all its offsets.
     record GroupDeleted(String group) implements Effect {}
 
+    /// The topics with a prefix get a disk quota.
+    record DiskLimited(String prefix, long bytes) implements Effect {}
+
     /// A cost that the step knows without asking the cluster.
     record Known(Cost cost) implements Effect {}
 }

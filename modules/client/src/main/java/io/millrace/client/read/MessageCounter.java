@@ -7,6 +7,7 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.Subject;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.topic.OffsetLookup;
+import io.millrace.wire.PrivateTag;
 import io.millrace.wire.record.CommittedBatches;
 import io.millrace.wire.record.RecordCursor;
 import java.io.IOException;
@@ -16,6 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -41,6 +45,7 @@ public final class MessageCounter {
     private static final int STEP_BYTES = 4 << 20;
 
     private static final Duration STEP_TIME = Duration.ofSeconds(2);
+    private static final int MAX_BRIEF_STEPS = 16;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /// How far a partition is counted.
@@ -106,6 +111,11 @@ public final class MessageCounter {
     ///
     /// @throws ClientException if the client may not read the topic
     public boolean step() throws IOException, InterruptedException {
+        return step((_, _) -> {});
+    }
+
+    /// The same, and shows each batch that it counts to a visitor, with the number of its partition.
+    private boolean step(ObjIntConsumer<RecordBatch> visitor) throws IOException, InterruptedException {
         var before = counts();
         long deadlineNs = System.nanoTime() + STEP_TIME.toNanos();
         long bytes = 0;
@@ -116,7 +126,7 @@ public final class MessageCounter {
                 if (bytes >= STEP_BYTES || System.nanoTime() - deadlineNs >= 0) return !counts.equals(before);
                 TopicReader.FETCHES.acquire();
                 try {
-                    bytes += countNext(partition, count);
+                    bytes += countNext(partition, count, visitor);
                 } finally {
                     TopicReader.FETCHES.release();
                 }
@@ -128,7 +138,8 @@ public final class MessageCounter {
     }
 
     /// Returns the bytes that were fetched.
-    private int countNext(int partition, Count count) throws IOException, InterruptedException {
+    private int countNext(int partition, Count count, ObjIntConsumer<RecordBatch> visitor)
+            throws IOException, InterruptedException {
         var data = fetch(partition, count.next());
         var code = Errors.forCode(data.errorCode());
         if (code == Errors.OFFSET_OUT_OF_RANGE || OffsetLookup.isTemporary(code)) {
@@ -140,7 +151,7 @@ public final class MessageCounter {
             return 0;
         }
         if (code != Errors.NONE) throw ClientException.refused(code, Optional.empty(), Subject.topic(topic));
-        counts.put(partition, add(count, data));
+        counts.put(partition, add(count, data, batch -> visitor.accept(batch, partition)));
         return FetchResponse.recordsSize(data);
     }
 
@@ -153,7 +164,10 @@ public final class MessageCounter {
                 .setMaxBytes(FETCH_BYTES)
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setTopics(List.of(new FetchTopic().setTopic(topic).setPartitions(List.of(wanted))));
-        var topics = kafka.send(leaderOf(partition), Call.of(request).withVersion(NodeFetches.VERSION), TIMEOUT)
+        var topics = kafka.send(
+                        leaderOf(partition),
+                        Call.of(PrivateTag.SCAN.add(request)).withVersion(NodeFetches.VERSION),
+                        TIMEOUT)
                 .responses();
         return topics.isEmpty()
                 ? new PartitionData()
@@ -161,13 +175,16 @@ public final class MessageCounter {
     }
 
     /// The count after a fetch from its next offset.
-    static Count add(Count count, PartitionData data) {
+    static Count add(Count count, PartitionData data, Consumer<RecordBatch> visitor) {
         if (!(data.records() instanceof MemoryRecords records)) return count;
         var committed = new CommittedBatches(data);
         long messages = count.messages();
         long next = count.next();
         for (var batch : records.batches()) {
-            if (committed.accept(batch)) messages += countFrom(next, batch);
+            if (committed.accept(batch)) {
+                messages += countFrom(next, batch);
+                visitor.accept(batch);
+            }
             next = Math.max(next, batch.nextOffset());
         }
         return new Count(messages, next, count.end());
@@ -182,6 +199,14 @@ public final class MessageCounter {
             while (each.next()) if (each.offset() >= first) count++;
         }
         return count;
+    }
+
+    /// Counts for as long as a person would wait for a preview, or until `isEnough` says so.
+    public void countBriefly(ObjIntConsumer<RecordBatch> visitor, BooleanSupplier isEnough)
+            throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + STEP_TIME.toNanos();
+        for (int steps = 0; steps < MAX_BRIEF_STEPS && System.nanoTime() - deadlineNs < 0; steps++)
+            if (isComplete() || isEnough.getAsBoolean() || !step(visitor)) return;
     }
 
     /// Whether all partitions but the [#missingPartitions] are counted to their end.

@@ -9,6 +9,7 @@ import io.millrace.client.Failure;
 import io.millrace.client.FieldNames;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Subject;
+import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Step;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
@@ -98,6 +99,15 @@ public record Quotas(Map<Entity, SortedMap<String, Double>> limits) {
             var text = new StringJoiner(", ", "change the quotas of " + entity + ": ", "");
             limits.forEach((name, limit) -> text.add(limit == null ? "delete " + name : name + "=" + format(limit)));
             return text.toString();
+        }
+
+        @Override
+        public List<Effect> effects() {
+            var prefix = entity.prefix();
+            var bytes = limits.get(DISK_BYTES);
+            return prefix == null || bytes == null
+                    ? List.of()
+                    : List.of(new Effect.DiskLimited(prefix, bytes.longValue()));
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.millrace.client.config.Setting;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
+import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.access.Operation;
 import io.millrace.wire.PrivateTag;
 import java.io.IOException;
@@ -52,6 +53,10 @@ public record DeleteRecords(String topic, Map<Integer, Long> before, boolean nee
     public static void requireDeletable(RequestSender kafka, String topic) throws IOException, InterruptedException {
         if (TopicMetadata.require(kafka, topic).isInternal())
             throw conflict("not possible for internal topic " + topic, "the cluster deletes its records itself");
+        if (topic.equals(TopicNameRules.SCHEMAS))
+            throw conflict(
+                    topic + " has the schemas of the registry",
+                    "delete those that you do not need: millrace schema delete");
         var settings = Setting.ofTopic(kafka, topic).orElse(List.of());
         var view = ViewDefinition.in(settings);
         if (view.isPresent())

@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
@@ -67,6 +69,16 @@ public final class ReplicaSizes {
     /// False if a node has not responded, or if the client may not see sizes.
     public boolean isComplete() {
         return isComplete;
+    }
+
+    /// The topics that take space, without internal topics.
+    public Set<String> topicsWithRecords() {
+        var topics = new HashSet<String>();
+        sizes.forEach((partition, byNode) -> {
+            if (!Topic.isInternal(partition.topic()) && Collections.max(byNode.values()) > 0)
+                topics.add(partition.topic());
+        });
+        return topics;
     }
 
     /// The bytes of a partition by node.

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.jspecify.annotations.Nullable;
 
 /// Changes the settings of a topic, adds partitions, and changes the number of replicas.
 public final class TopicChange {
@@ -26,8 +27,8 @@ public final class TopicChange {
 
     /// Only a change of partitions or replicas needs the permission to describe the topic.
     ///
-    /// @param keepsOrder whether keys stay in order if the topic grows, even without `partitions.keep.order`
-    public static Plan plan(RequestSender kafka, TopicSpec wanted, boolean keepsOrder)
+    /// @param keepsOrder whether keys are to stay in order if the topic grows; null if the user has not chosen
+    public static Plan plan(RequestSender kafka, TopicSpec wanted, @Nullable Boolean keepsOrder)
             throws IOException, InterruptedException {
         requireKnownSettings(kafka, wanted);
         if (wanted.partitions() == null && wanted.replicas() == null)
@@ -37,7 +38,8 @@ public final class TopicChange {
         int from = topic.partitions().size();
         int to = Objects.requireNonNullElse(wanted.partitions(), from);
         if (to <= from) return plan(wanted, new AddPartitions(wanted.name(), from, to));
-        var growth = AddPartitions.of(kafka, wanted, from, to, keepsOrder);
+        var growth = AddPartitions.of(kafka, wanted, from, to, Boolean.TRUE.equals(keepsOrder));
+        if (!growth.keepsOrder() && keepsOrder == null) requireNoKeys(kafka, topic, wanted, to);
         var plan = plan(wanted, growth);
         var warnings = new ArrayList<>(plan.warnings());
         if (growth.keepsOrder() && holdsLaterGroups(kafka, wanted))
@@ -48,6 +50,25 @@ public final class TopicChange {
             warnings.add(
                     "delayed records stay in their partitions, so a client that cancels them needs the header deliver-cancel-scope=topic");
         return new Plan(plan.steps(), warnings);
+    }
+
+    /// Only the user may give up the order of keys: in this change, or with `partitions.keep.order=false`.
+    private static void requireNoKeys(RequestSender kafka, MetadataResponseTopic topic, TopicSpec wanted, int to)
+            throws IOException, InterruptedException {
+        var name = TopicSettings.KEEP_ORDER.name();
+        boolean hasChosen = wanted.config().containsKey(name)
+                ? wanted.config().get(name) != null
+                : Setting.ofTopic(kafka, topic.name()).orElse(List.of()).stream()
+                        .anyMatch(setting ->
+                                setting.name().equals(name) && setting.source().equals(Setting.TOPIC));
+        if (hasChosen) return;
+        var keys = KeySearch.in(kafka, topic);
+        if (keys == KeySearch.Keys.NONE) return;
+        int from = topic.partitions().size();
+        // a refusal of the cluster, such as for a missing permission, is more useful than the choice
+        if (wanted.config().isEmpty()) new AddPartitions(topic.name(), from, to).validate(kafka);
+        throw new ClientException(
+                new Failure.OrderUnchosen(topic.name(), keys == KeySearch.Keys.SOME, movedKeysPercent(from, to), from));
     }
 
     /// False if this change makes the choice, so that it needs no explanation.
@@ -67,7 +88,7 @@ public final class TopicChange {
         if (growth.to() != growth.from()) steps.add(growth);
         if (growth.to() > growth.from() && !growth.keepsOrder())
             warnings.add(
-                    "if the records of %s have keys, %d%% of the keys move to another partition; their new records can be read before their older records, unless the topic grows with --keep-order or has partitions.keep.order=true"
+                    "if the records of %s have keys, %d%% of the keys move to another partition, and their new records can be read before their older records"
                             .formatted(wanted.name(), movedKeysPercent(growth.from(), growth.to())));
         if (wanted.replicas() != null)
             steps.add(ChangeSettings.ofTopic(

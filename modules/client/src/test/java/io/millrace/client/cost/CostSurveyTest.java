@@ -1,6 +1,7 @@
 package io.millrace.client.cost;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,7 @@ import io.millrace.client.cluster.RaiseLevel;
 import io.millrace.client.config.ChangeSettings;
 import io.millrace.client.group.DeleteGroup;
 import io.millrace.client.group.SetOffsets;
+import io.millrace.client.plan.Cost;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.DeleteTopics;
 import java.time.Duration;
@@ -45,8 +47,7 @@ class CostSurveyTest {
                 new DeleteTopics(Map.of("a", new Uuid(1, 1)), false),
                 new DeleteGroup("g"),
                 SetOffsets.ofShareGroup("g", "a", Map.of(0, 5L)),
-                ChangeSettings.ofTopic("a", Map.of("retention.ms", "30")),
-                ChangeSettings.ofTopic("a", Map.of("replication.factor", "1")))) {
+                ChangeSettings.ofTopic("a", Map.of("retention.ms", "30")))) {
             var first = CostSurvey.of(silentCluster, Plan.of(step)).all().getFirst();
             assertTrue(first.isLoss() && first.text().contains("unknown"), first::line);
             assertNull(first.count());
@@ -80,7 +81,7 @@ class CostSurveyTest {
     }
 
     @Test
-    void onlyFewerReplicasAreALoss() throws Exception {
+    void fewerReplicasAreShownButLoseNoRecord() throws Exception {
         var cluster = new TestSession(1, "User:alice") {
             @Override
             public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout) throws UnansweredException {
@@ -97,7 +98,8 @@ class CostSurveyTest {
         for (var factor : List.of("2", "3", "4", "-1")) {
             var costs =
                     CostSurvey.of(cluster, Plan.of(ChangeSettings.ofTopic("a", Map.of("replication.factor", factor))));
-            assertEquals(factor.equals("2"), costs.hasLoss(), factor);
+            assertEquals(factor.equals("2"), costs.has(Cost.Kind.REPLICAS), factor);
+            assertFalse(costs.hasLoss());
         }
     }
 }

@@ -39,8 +39,8 @@ class MessageCounterTest {
         for (long offset : List.of(0L, 4L, 9L)) batch.appendWithOffset(offset, new SimpleRecord(new byte[1]));
         var data = new PartitionData().setRecords(batch.build());
 
-        assertEquals(new Count(3, 10, 10), MessageCounter.add(new Count(0, 0, 10), data));
-        assertEquals(new Count(2, 10, 10), MessageCounter.add(new Count(0, 2, 10), data));
+        assertEquals(new Count(3, 10, 10), MessageCounter.add(new Count(0, 0, 10), data, _ -> {}));
+        assertEquals(new Count(2, 10, 10), MessageCounter.add(new Count(0, 2, 10), data, _ -> {}));
     }
 
     @Test

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// Like these iterators, it throws a `KafkaException` if the records are malformed.
 public final class RecordCursor implements AutoCloseable {
 
-    /// The length, the attributes, and the deltas of timestamp and offset.
-    private static final int MAX_PREFIX_BYTES = 5 + 1 + 10 + 5;
+    /// The length, the attributes, the deltas of timestamp and offset, and the length of the key.
+    private static final int MAX_PREFIX_BYTES = 5 + 1 + 10 + 5 + 5;
 
     private final DefaultRecordBatch batch;
     private final PushbackInputStream input;
@@ -35,6 +35,7 @@ public final class RecordCursor implements AutoCloseable {
     private long offset;
     private int sizeBytes;
     private int prefixBytes;
+    private boolean hasKey;
 
     /// The current record; null while it is still in `input`.
     private @Nullable ByteBuffer bytes;
@@ -85,6 +86,12 @@ public final class RecordCursor implements AutoCloseable {
         offset = batch.baseOffset() + ByteUtils.readVarint(fields);
         prefixBytes = fields.position();
         if (sizeBytes < prefixBytes) throw new IllegalArgumentException("a record has " + sizeBytes + " bytes");
+        hasKey = ByteUtils.readVarint(fields) >= 0;
+    }
+
+    /// Whether the record has a key, perhaps an empty one.
+    public boolean hasKey() {
+        return hasKey;
     }
 
     public long offset() {

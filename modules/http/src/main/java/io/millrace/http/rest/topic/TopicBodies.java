@@ -16,8 +16,8 @@ final class TopicBodies {
     private static final String CHANGE =
             "for example {\"num_partitions\": 6, \"config\": {\"retention.ms\": 3600000, \"cleanup.policy\": null}}";
 
-    /// @param keepsOrder whether keys are to stay in order if the topic grows
-    record Change(TopicSpec topic, boolean keepsOrder) {}
+    /// @param keepsOrder whether keys are to stay in order if the topic grows; null if that is not said
+    record Change(TopicSpec topic, @Nullable Boolean keepsOrder) {}
 
     private TopicBodies() {}
 
@@ -39,7 +39,7 @@ final class TopicBodies {
         var topic = path;
         Integer partitions = null;
         Integer replicas = null;
-        boolean keepsOrder = false;
+        Boolean keepsOrder = null;
         var config = new LinkedHashMap<String, @Nullable String>();
         for (var name = json.nextField(); name != null; name = json.nextField()) {
             if (!isNew && name.equals("replication_factor"))
@@ -52,13 +52,14 @@ final class TopicBodies {
                 case "replication_factor" -> replicas = count(json, Short.MAX_VALUE);
                 case "keep_order" -> {
                     if (isNew) throw json.unknownField();
-                    keepsOrder = !json.isNull() && json.flag();
+                    keepsOrder = json.isNull() ? null : Boolean.valueOf(json.flag());
                 }
                 case "config" -> readConfig(json, config);
                 default -> throw json.unknownField();
             }
         }
-        if (keepsOrder && partitions == null) throw json.invalid("keep_order needs num_partitions");
+        if (Boolean.TRUE.equals(keepsOrder) && partitions == null)
+            throw json.invalid("keep_order needs num_partitions");
         return new Change(new TopicSpec(topic, partitions, replicas, config), keepsOrder);
     }
 
