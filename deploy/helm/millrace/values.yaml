@@ -135,7 +135,7 @@ monitoring:
 apply:
   # The owner and the lists of docs/operate/apply.md: topics, views, queues, schemas, users, acls and quotas.
   objects: {}
-  # Lets objects with an owner lose records or replicas.
+  # Lets the objects lose records. Otherwise such a change fails the Job, and nothing is changed.
   allowLoss: false
   # A Secret with the variables that `password-env` names.
   passwordsSecret: ""
