@@ -177,7 +177,15 @@ class MigrationScenario {
         assertEachWordIsCountedOnce(valuesOf(oldShop, newShop));
         aForgottenProducerIsReported();
 
-        step("Delete the link");
+        var refused = atMillrace().type("link delete old --yes" + connectionOptions);
+        assertEquals(
+                List.of("loss: link old: 1 record is not copied"),
+                refused.exits(2)
+                        .err()
+                        .lines()
+                        .filter(line -> line.startsWith("loss") && line.contains("not copied"))
+                        .toList());
+        step("Delete the link", " --allow-loss");
         assertEachOnce(valuesOf(oldShop, newShop), atMillrace().values(ORDERS));
         assertEquals(List.of(), List.copyOf(steps));
     }
@@ -230,6 +238,10 @@ class MigrationScenario {
 
     /// Runs the commands of the next step of the page, and returns their output.
     private String step(String title) {
+        return step(title, "");
+    }
+
+    private String step(String title, String moreOptions) {
         var lines = steps.remove().lines().toList();
         assertShows(lines.getFirst(), title);
         var output = new StringBuilder();
@@ -237,6 +249,7 @@ class MigrationScenario {
             if (line.startsWith(PROGRAM))
                 output.append(atMillrace()
                         .run(line.substring(PROGRAM.length()).replace("kafka1:9092", kafka.bootstrap())
+                                + moreOptions
                                 + connectionOptions));
         System.out.println(title + ":\n" + output);
         return output.toString();

@@ -178,8 +178,8 @@ class RabbitSafetyScenario {
         assertTrue(unchecked.exits(2).err().contains("may take messages away"), unchecked::toString);
         var body = """
             {"name": "unchecked", "from": "%s", "source_config": {"username": "reader", "password": "secret"},
-             "bridge": {"shadow": "hidden", "binding-key": "#", "local": "hidden"}}""";
-        HttpApi.of(broker).expect(409, "POST", "links", body.formatted(rabbit.uri()));
+             "bridge": {"shadow": "hidden", "binding-key": "#", "local": "hidden"}}""".formatted(rabbit.uri());
+        HttpApi.of(broker).expect(409, "POST", "links", body);
         commands.attempt("link status unchecked").exits(4);
         commands.createLink("unchecked", options + " --shadow hidden --allow-loss");
         commands.awaitStatus("unchecked", "may take messages away");
