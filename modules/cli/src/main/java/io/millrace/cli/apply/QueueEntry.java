@@ -12,6 +12,7 @@ import io.millrace.client.queue.QueueCreation;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.queue.QueueRetention;
 import io.millrace.client.queue.QueueSettings;
+import io.millrace.client.queue.TakeOverTopic;
 import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.ConfigKey;
@@ -138,6 +139,8 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
     }
 
     private Step withConfig(Step step, Collection<String> readers) {
+        if (step instanceof TakeOverTopic(var settings))
+            return new TakeOverTopic(ChangeSettings.ofTopic(queue.name(), merged(settings.changes(), readers)));
         if (step instanceof ChangeSettings takeover && takeover.changes().containsKey(TopicEntry.CONSUMERS))
             return ChangeSettings.ofTopic(queue.name(), merged(takeover.changes(), readers));
         if (!(step instanceof CreateTopics(var created))

@@ -228,7 +228,8 @@ public final class QueueCreation {
             warnings.add(
                     "a client has used topic %s first; from now on it deletes the records that the queue has finished"
                             .formatted(name));
-        return partitions().then(new Plan(List.of(ChangeSettings.ofTopic(name, config)), warnings));
+        var change = ChangeSettings.ofTopic(name, config);
+        return partitions().then(new Plan(List.of(keepsFinishedJobs ? change : new TakeOverTopic(change)), warnings));
     }
 
     /// For an existing topic whose retention stays as it is.
