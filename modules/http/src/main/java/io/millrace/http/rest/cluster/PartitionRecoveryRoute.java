@@ -43,8 +43,7 @@ public final class PartitionRecoveryRoute {
             return new RecoverPartitions(isAll ? null : List.of(new TopicPartition(topic, partition)));
         });
         if (request.flag("dry_run", false)) return DryRun.respond(request, Plan.of(step));
-        DryRun.confirm(request, Plan.of(step), Consent.NONE);
-        var recovered = step.recover(kafka);
+        var recovered = recover(request, step);
         var image = kafka.image();
         return RestResponse.json(200, out -> {
             out.startObject().startArray("partitions");
@@ -58,10 +57,32 @@ public final class PartitionRecoveryRoute {
         });
     }
 
+    /// Partitions with leaders lose nothing, so they need no consent. Without one the controller is not asked
+    /// about them, since they may lose their leaders meanwhile.
+    private static List<TopicPartition> recover(RestRequest request, RecoverPartitions step)
+            throws Problem, IOException, InterruptedException {
+        var kafka = request.kafka();
+        var image = kafka.image();
+        var named = step.partitions();
+        var states = named == null
+                ? image.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .toList()
+                : named.stream().flatMap(each -> state(image, each).stream()).toList();
+        if (request.query().get(DryRun.ALLOW_LOSS) != null || !states.stream().allMatch(PartitionState::hasLeader)) {
+            DryRun.confirm(request, Plan.of(step), Consent.NONE);
+            return step.recover(kafka);
+        }
+        Plan.of(step).check(kafka, false);
+        // the controller says whether the topic or the partition is missing
+        return named != null && states.isEmpty() ? step.recover(kafka) : List.of();
+    }
+
+    private static Optional<PartitionState> state(ClusterImage image, TopicPartition partition) {
+        return image.topic(partition.topic()).flatMap(topic -> topic.partition(partition.partition()));
+    }
+
     private static Optional<Integer> leader(ClusterImage image, TopicPartition partition) {
-        return image.topic(partition.topic())
-                .flatMap(topic -> topic.partition(partition.partition()))
-                .filter(PartitionState::hasLeader)
-                .map(PartitionState::leader);
+        return state(image, partition).filter(PartitionState::hasLeader).map(PartitionState::leader);
     }
 }
