@@ -128,7 +128,7 @@ request POST "topics/$group-mails/messages" --data '{"value": "a mail"}'
 request GET queues
 request GET "queues/$group-mails"
 request POST "queues/$group-mails/redrive" --data '{"dry_run": true}' || echo 'it has had no dead letter yet'
-request POST "queues/$group-mails/purge"
+request POST "queues/$group-mails/purge?allow_loss=true"
 request DELETE "queues/$group-mails"
 
 echo
@@ -137,7 +137,7 @@ request POST topics --data '{"name": "dlq.'"$group"'"}'
 request GET dlq
 request GET "dlq/dlq.$group?max=10"
 request POST "dlq/dlq.$group/redrive" --data '{"dry_run": true}'
-request POST "dlq/dlq.$group/purge" --data '{"redriven": true}'
+request POST "dlq/dlq.$group/purge?allow_loss=true" --data '{"redriven": true}'
 request DELETE "topics/dlq.$group"
 
 echo

@@ -40,13 +40,16 @@ public final class AdviceSteps {
         var topic = "advice-" + Uuid.randomUuid();
         var compacted = operator.topic("advice-compacted", 1, "--config", "cleanup.policy=compact");
         run("produce " + compacted + " v --key k").exits(ExitCode.OK);
-        for (var refused : List.of(
-                "produce " + topic + " v",
-                "produce " + topic + " v --delay 1s",
-                "topic delete-records " + compacted + " --before latest --yes")) {
+        for (var refused : List.of("produce " + topic + " v", "produce " + topic + " v --delay 1s")) {
             follow(refused);
             run(refused).exits(ExitCode.OK);
         }
+        // this advice lets retention take the record, so it must not consent for the user
+        var deletion = "topic delete-records " + compacted + " --before latest --yes";
+        var advice = run(deletion).exits(ExitCode.FAILED).err();
+        operator.run(Advice.lastIn(advice)).exits(ExitCode.USAGE);
+        operator.run(Advice.lastIn(advice, "--allow-loss")).exits(ExitCode.OK);
+        run(deletion).exits(ExitCode.OK);
         operator.delete(topic);
         operator.delete(compacted);
     }

@@ -139,6 +139,7 @@ public final class CliScenario {
 
         var near = run("topic", "describe", name + "x").exits(ExitCode.NOT_FOUND);
         assertTrue(near.err().contains("did you mean: " + name), near.err());
+        run("produce", name, "v").exits(ExitCode.OK);
         run("topic", "delete", name).exits(ExitCode.USAGE);
         assertEquals(
                 "deleted " + name + "\n",
@@ -322,7 +323,7 @@ public final class CliScenario {
 
         var unconfirmed =
                 run("topic", "delete-records", topic, "--before", "latest").exits(ExitCode.USAGE);
-        assertTrue(unconfirmed.err().contains("add --yes"), unconfirmed.err());
+        assertTrue(unconfirmed.err().contains("add --allow-loss"), unconfirmed.err());
         var beyond = deleteRecords(topic, "4").exits(ExitCode.FAILED);
         assertTrue(beyond.err().contains("partition 1 of " + topic + " ends at offset 3, before 4"), beyond.err());
         deleteRecords(topic, "4", "--partition", "2").exits(ExitCode.NOT_FOUND);
@@ -354,7 +355,8 @@ public final class CliScenario {
         assertTrue(kept.err().contains("its cleanup.policy is compact, without delete"), kept.err());
         var command = "config set cleanup.policy=compact,delete --topic " + topic;
         assertTrue(kept.err().contains(command), kept.err());
-        run(command.split(" ")).exits(ExitCode.OK);
+        run(command.split(" ")).exits(ExitCode.USAGE);
+        run((command + " --allow-loss").split(" ")).exits(ExitCode.OK);
         deleteRecords(topic, "latest").exits(ExitCode.OK);
         delete(topic);
     }
@@ -379,8 +381,8 @@ public final class CliScenario {
         var altered = run("topic", "alter", name, "--config", "min.insync.replicas=2", "--json");
         assertTrue(altered.exits(ExitCode.OK).err().contains(said), altered.err());
         assertEquals(
-                "warning: if the records of " + name + " have keys, 50% of the keys move to another partition;"
-                        + " their new records can be read before their older records, unless the topic grows with --keep-order or has partitions.keep.order=true\n",
+                "warning: if the records of " + name + " have keys, 50% of the keys move to another partition,"
+                        + " and their new records can be read before their older records\n",
                 run("topic", "alter", name, "--partitions", "2")
                         .exits(ExitCode.OK)
                         .err());

@@ -171,7 +171,7 @@ public final class ClusterCommandSteps {
         assertEquals("unavailable", status.get("health"));
         var words = List.of("topic", "recover-partition", kept.topic(), "0");
         var asked = run(words.toArray(String[]::new)).exits(ExitCode.USAGE);
-        assertTrue(asked.err().contains("add --yes"), asked.err());
+        assertTrue(asked.err().contains("add --allow-loss"), asked.err());
         assertTrue(
                 asked.lines().stream().anyMatch(line -> line.matches(" +" + kept.leader() + " +fenced .*")),
                 asked.out());

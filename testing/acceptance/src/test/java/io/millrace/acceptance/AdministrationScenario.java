@@ -95,7 +95,7 @@ class AdministrationScenario {
 
         queue, records
         queue purge @ --yes
-        POST queues/@/purge
+        POST queues/@/purge?allow_loss=true
         delete topic @, describe_configs topic @
 
         queue, records
@@ -110,7 +110,7 @@ class AdministrationScenario {
 
         topic, records, dead letter
         dlq purge dlq.@ --yes
-        POST dlq/dlq.@/purge {}
+        POST dlq/dlq.@/purge?allow_loss=true {}
         delete topic dlq.@
 
         nothing

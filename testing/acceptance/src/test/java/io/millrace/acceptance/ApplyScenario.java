@@ -173,7 +173,8 @@ class ApplyScenario {
         broker.api.expect(201, "POST", "topics/ledger/messages", "{\"value\": \"paid\"}");
         var shorter = "topics: [{name: ledger, config: {retention.ms: 30ms}}]";
         assertRefused("owner: shop\n" + shorter, "--allow-loss", "--yes");
-        assertTrue(apply(shorter).exits(0).err().startsWith("loss: topic ledger"));
+        assertRefused(shorter, "--allow-loss");
+        assertTrue(apply(shorter, "--allow-loss").exits(0).err().startsWith("loss: topic ledger"));
 
         var billing = "owner: billing\ntopics: [{name: ledger}]";
         assertRefused(billing, "line 2: topic ledger belongs to shop (a.yaml)");

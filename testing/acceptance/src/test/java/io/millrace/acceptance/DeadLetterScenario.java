@@ -215,9 +215,10 @@ class DeadLetterScenario {
                     http.expect(200, "POST", path + "/purge", "{\"redriven\": true}")
                             .at("/deleted_messages")
                             .asInt());
+            http.expect(409, "POST", path + "/purge", "{}");
             assertEquals(
                     3,
-                    http.expect(200, "POST", path + "/purge", "{}")
+                    http.expect(200, "POST", path + "/purge?allow_loss=true", "{}")
                             .at("/deleted_messages")
                             .asInt());
             assertEquals(0, http.get(path).at("/dead_letters").size());

@@ -117,7 +117,7 @@ class GrowingTopicScenario {
     }
 
     private void grow(int partitions) {
-        cluster.run("topic", "alter", PLAIN, "--partitions", "" + partitions);
+        cluster.run("topic", "alter", PLAIN, "--partitions", "" + partitions, "--no-keep-order");
         cluster.run("topic", "alter", TOPIC, "--partitions", "" + partitions, "--keep-order");
     }
 

@@ -48,9 +48,11 @@ class HttpAdminScenario {
             assertEquals("topic", source(topic, "retention.ms"));
             assertEquals("default", source(topic, "retention.bytes"));
 
-            var changed = api.expect(200, "PATCH", "topics/orders", """
+            var change = """
                 {"num_partitions": 3, "config": {"retention.ms": null, "cleanup.policy": "compact"}}\
-                """);
+                """;
+            api.expect(409, "PATCH", "topics/orders", change);
+            var changed = api.expect(200, "PATCH", "topics/orders?allow_loss=true", change);
             assertEquals("[0,1,2]", values(changed.at("/partitions"), "partition"));
             assertEquals("compact", changed.at("/config/cleanup.policy").asText());
             assertTrue(changed.at("/config/retention.ms").isMissingNode(), changed::toString);

@@ -130,7 +130,8 @@ class KeepOrderScenario {
                 "topics/@/messages",
                 forEachKey("{'key': 'KEY', 'value': 1, 'headers': {'deliver-after': '30d'}}"));
         assertSays(0, GROW + " --dry-run", "24 delayed records", "may pass");
-        assertSays(0, "topic alter @ --partitions 3", "deliver-cancel-scope");
+        assertSays(2, "topic alter @ --partitions 3", "may have keys", "--no-keep-order");
+        assertSays(0, "topic alter @ --partitions 3 --no-keep-order", "deliver-cancel-scope");
 
         send(
                 201,

@@ -62,7 +62,12 @@ class NewerBackupScenario {
             assertEquals(before, objects());
 
             run(node, 0, "topic", "restore", "orders", "--as", "adopted");
-            run(node, 0, "storage", "discard", "--yes");
+            var refusal = CliRun.at(node.bootstrap(), new byte[0], "storage", "discard")
+                    .exits(2);
+            assertTrue(refusal.err().contains("--allow-loss"), refusal::err);
+            HttpApi.of(node).expect(409, "POST", "storage/discard", "{}");
+            assertTrue(objects().containsAll(before), "a refusal deletes nothing");
+            run(node, 0, "storage", "discard", "--allow-loss");
             write(node, "adopted", "wednesday");
             run(node, 0, "storage", "status");
             Await.until(

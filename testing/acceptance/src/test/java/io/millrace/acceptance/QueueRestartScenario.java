@@ -27,7 +27,7 @@ class QueueRestartScenario {
             api.expect(201, "POST", "queues", "{\"name\": \"jobs\", \"num_partitions\": 3}");
             api.expect(201, "POST", "queues", "{\"name\": \"repaired\", \"topic\": \"repaired\"}");
             api.expect(200, "POST", "queues", "{\"name\": \"repaired\", \"num_partitions\": 3}");
-            node.run("config", "set", "log.retention.ms=1ms", "--broker", "default");
+            node.run("config", "set", "log.retention.ms=1ms", "--broker", "default", "--allow-loss");
             awaitEmpty(api, "plain");
             // a second round of the retention proves that the first has seen all topics
             node.run("produce", "plain", "d");
@@ -42,7 +42,7 @@ class QueueRestartScenario {
             }
 
             // what the warning advises
-            node.run("config", "set", "retention.consumers=jobs", "--topic", "jobs");
+            node.run("config", "set", "retention.consumers=jobs", "--topic", "jobs", "--allow-loss");
             awaitEmpty(api, "jobs");
             assertEquals(JOBS, node.values("repaired").stream().sorted().toList());
         }

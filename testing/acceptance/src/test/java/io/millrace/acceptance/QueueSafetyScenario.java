@@ -194,22 +194,23 @@ class QueueSafetyScenario {
         run("queue create accounts --order key --partitions 1");
         write("accounts", "first", "");
         try (var admin = TestTopics.admin(OPEN)) {
-            var growth = admin.createPartitions(Map.of("accounts", NewPartitions.increaseTo(3)))
+            var refused = admin.createPartitions(Map.of("accounts", NewPartitions.increaseTo(3)))
                     .all();
             assertInstanceOf(
                     PolicyViolationException.class,
-                    assertThrows(ExecutionException.class, growth::get).getCause());
+                    assertThrows(ExecutionException.class, refused::get).getCause());
         }
         assertEquals("first", work("accounts"));
         run("queue alter accounts --delay 1h");
         write("accounts", "second", "");
-        root.expect(409, "PATCH", "topics/accounts", "{\"num_partitions\": 3}");
+        var growth = "{\"num_partitions\": 3, \"keep_order\": false}";
+        root.expect(409, "PATCH", "topics/accounts", growth);
         root.expect(400, "PATCH", "queues/accounts", "{\"delay_ms\": 1}");
         root.expect(400, "PATCH", "topics/accounts", "{\"config\": {\"delivery.delay.ms\": \"soon\"}}");
 
         run("topic delayed purge accounts --yes");
         run("queue alter accounts --delay 0");
-        root.expect(200, "PATCH", "topics/accounts", "{\"num_partitions\": 3}");
+        root.expect(200, "PATCH", "topics/accounts", growth);
     }
 
     @ParameterizedTest

@@ -98,9 +98,12 @@ class RecoveryScenario {
 
     private void giveUpOverHttp(int partition) {
         var body = "{\"topic\": \"logs\", \"partition\": %d}".formatted(partition);
+        var command = run("topic", "recover-partition", "logs", "" + partition).exits(2);
+        assertTrue(command.err().contains("--allow-loss"), command::err);
+        api.expect(409, "POST", "partitions/recover", body);
         assertEquals(
                 1,
-                api.expect(200, "POST", "partitions/recover", body)
+                api.expect(200, "POST", "partitions/recover?allow_loss=true", body)
                         .at("/partitions/0/leader")
                         .asInt());
         assertEquals(
@@ -151,6 +154,8 @@ class RecoveryScenario {
                 advised,
                 Advice.lastIn(run("node", "remove", "3", "--yes").exits(1).err(), "--yes"));
         assertArrayEquals(advised, Advice.lastIn(advice("offline-partitions"), "--yes"));
+        var unconfirmed = run("topic", "recover-partition", "--all").exits(2);
+        assertTrue(unconfirmed.err().contains("--allow-loss"), unconfirmed::err);
         succeed(advised);
         assertEquals(
                 "{\"partitions\":[]}",

@@ -105,8 +105,9 @@ record TopicPageSteps(Browser browser, BrokerProcess broker) {
         browser.clickText("Settings");
         browser.awaitText("td", "partitioner");
         browser.clickText("Add partitions");
-        browser.awaitText("dialog", "50% of the keys move");
-        browser.click("dialog input[name=order]");
+        browser.awaitText("dialog", "has keys; 50% of them would move");
+        browser.type("dialog select[name=order]", "keep");
+        browser.awaitText(".preview", "in key order");
         browser.clickText("Add");
         browser.awaitText(".summary", "4 partitions");
         open("#/topics/" + topic + "/partitions");

@@ -481,7 +481,7 @@ class WhyScenario {
         leaveUnread("expired");
         broker.run("group reset-offsets expired.kafka --topic expired.in --to earliest --execute");
         broker.run("topic delete-records expired.in --partition 0 --before 1 --yes");
-        broker.run("config set retention.ms=1ms --topic expired.in");
+        broker.run("config set retention.ms=1ms --topic expired.in --allow-loss");
         for (var group : List.of("expired", "expired.q", "expired.kafka"))
             why.expect(GROUPS + group, "deleted_unread", "lost 3 records");
         for (var group : List.of("expired", "expired.kafka")) awaitStoredLoss(group, 3);
