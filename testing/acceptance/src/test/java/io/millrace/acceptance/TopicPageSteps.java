@@ -107,7 +107,7 @@ record TopicPageSteps(Browser browser, BrokerProcess broker) {
         browser.clickText("Add partitions");
         browser.awaitText("dialog", "has keys; 50% of them would move");
         browser.type("dialog select[name=order]", "keep");
-        browser.awaitText(".preview", "in key order");
+        browser.awaitText(".preview", "wait for the earlier records of each key");
         browser.clickText("Add");
         browser.awaitText(".summary", "4 partitions");
         open("#/topics/" + topic + "/partitions");
