@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.CliRun;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("full")
 @Tag("object-store")
+@Weight(2)
 class UndoByDefaultScenario {
 
     /// After all other tests, because the store stays down.
@@ -98,6 +100,34 @@ class UndoByDefaultScenario {
         var erased = api.expect(200, "DELETE", "topics/clicks?erase=true", "");
         assertEquals("clicks", erased.at("/erased/0").asText());
         assertFalse(hasFiles(objectsOf(first)) || hasFiles(objectsOf(second)));
+    }
+
+    @Test
+    void theConsoleSaysHowLongTheMessagesStayOrErasesThem() {
+        try (var browser = Browser.open()) {
+            var kept = objectsOf(fill("kept"));
+            openDeletion(browser, "kept");
+            browser.click("dialog [type=submit]");
+            browser.awaitText("#notes", "The object store keeps its messages until 20");
+            assertTrue(hasFiles(kept));
+
+            var erased = objectsOf(fill("erased"));
+            openDeletion(browser, "erased");
+            browser.click("dialog [name=erase]");
+            browser.awaitText(".preview", "will be erased");
+            browser.click("dialog [type=submit]");
+            browser.awaitText("#notes", "Deleted erased");
+            assertFalse(hasFiles(erased));
+        }
+    }
+
+    private void openDeletion(Browser browser, String topic) {
+        browser.open(URI.create("about:blank"));
+        browser.open(node.httpUri("/#/topics/" + topic + "/settings"));
+        browser.awaitText(".summary", "2 messages");
+        browser.clickText("Delete the topic");
+        browser.awaitText(".preview", "will be deleted");
+        browser.type("dialog [name=name]", topic);
     }
 
     /// The store works, so only the node that runs the deletion can find out.
