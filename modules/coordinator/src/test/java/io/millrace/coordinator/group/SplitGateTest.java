@@ -400,7 +400,9 @@ class SplitGateTest {
         run(3_700_000);
         assertEquals(PARENTS, readable());
         reading = new ParentReading(OffsetLookups.NONE, ClientReport.NEVER, 0);
-        run(5_000);
+        run(40_000);
+        assertEquals(PARENTS, readable(), "the time begins when it fetches again");
+        run(10_000);
         assertEquals(ALL, readable());
     }
 
@@ -416,15 +418,17 @@ class SplitGateTest {
     }
 
     @Test
-    void aWaitDoesNotTimeOutForAMemberThatFetchesTheChildrenButNotTheRestOfItsParents() {
+    void aJobThatStopsItsParentsBeforeTheSplitGetsTheChildrenInTheEnd() {
         growEarlier();
         classics.add(new ClassicConsumer(false, null, TOPIC));
         run(2_000);
         reading = new ParentReading(OffsetLookups.NONE, 600_000, ClientReport.NEVER);
-        for (int second = 0; second < 400; second++) {
-            assertEquals(PARENTS, readable());
+        for (int second = 0; second < 310; second++) {
+            var readable = readable();
+            if (second < 290) assertEquals(PARENTS, readable);
             run(1_000);
         }
+        assertEquals(ALL, readable());
     }
 
     @Test

@@ -50,6 +50,11 @@ class ReaderScenarioTest {
         assertDoesNotThrow(() -> new ReaderSimulation(4176, null).run());
     }
 
+    @Test
+    void aJobThatHasLeftAtASplitCatchesUpInItsNextRun() {
+        assertDoesNotThrow(() -> new ReaderSimulation(312, null).run());
+    }
+
     @Tag("nightly")
     @Tag("mutations")
     @ParameterizedTest

@@ -25,8 +25,8 @@ import java.util.TreeSet;
 /// Both are guesses, because a fetch names no group, and clients fetch ahead of what they have processed.
 /// Invariant: a guess only ends a wait. It never becomes an offset that a client sees.
 ///
-/// Invariant: a wait times out only for a member that has fetched past the split and goes on fetching. Time alone
-/// says nothing: a member may pause for as long as a database is down.
+/// Invariant: a wait times out only for a member that goes on fetching. Time alone says nothing: a member may
+/// pause for as long as a database is down.
 final class UncommittedReadRules {
 
     /// For a group that has not committed in the parent, or lacks only its last record.
@@ -129,7 +129,8 @@ final class UncommittedReadRules {
         var ends = before.ends().isEmpty() || behindMs > activeMs + LOOKUP_MS ? currentEnds : before.ends();
         long backlog = 0;
         for (var end : ends.entrySet()) backlog += Math.max(0, end.getValue() - committed(update, end.getKey()));
-        activeMs = backlog == before.backlog() ? Math.max(activeMs, behindMs) : update.nowMs();
+        boolean isAtWork = backlog != before.backlog() || parents.stream().allMatch(parent -> isBusy(update, parent));
+        activeMs = isAtWork ? update.nowMs() : Math.max(activeMs, behindMs);
         var fetched = new LinkedHashMap<PartitionId, Long>();
         for (var parent : parents)
             if (hasFetchedAll(parent)) fetched.put(parent.id(), parent.split().offset());
@@ -157,11 +158,11 @@ final class UncommittedReadRules {
         var released = new TreeMap<String, Set<Integer>>();
         parents.forEach((parent, topic) -> {
             var split = parent.split();
-            long pausedAgeMs = update.nowMs() - update.progress().pausedMs(parent.id());
-            boolean isBusy = Math.min(pausedAgeMs, parent.reading().pastAgeMs()) > MAX_FETCH_IDLE_MS;
-            if (isBusy || !hasFetchedAll(parent)) return;
-            boolean isStalled = !parent.isAtLastRecord() && (isAmidBacklog || committed(update, parent.id()) > 0);
-            boolean isReturning = split.offset() <= earlier.getOrDefault(parent.id(), -1L)
+            if (isBusy(update, parent)) return;
+            boolean isStalled = !parent.isAtLastRecord()
+                    && (!hasFetchedAll(parent) || isAmidBacklog || committed(update, parent.id()) > 0);
+            boolean isReturning = hasFetchedAll(parent)
+                    && split.offset() <= earlier.getOrDefault(parent.id(), -1L)
                     && update.members(topic).size() == 1;
             long timeoutMs = isReturning
                     ? RETURNING_TIMEOUT_MS
@@ -174,10 +175,17 @@ final class UncommittedReadRules {
         });
         released.forEach((topic, children) -> {
             children.retainAll(update.heldUp(topic));
-            if (!children.isEmpty())
-                update.add(new SplitRecord.TimedOut(update.group().id(), topic, List.copyOf(children)));
+            var group = update.group().id();
+            // without a paused fetch, the report of an earlier run that left without the children would stay
+            if (children.isEmpty()) update.add(new SplitRecord.HeldUp(group, topic, List.copyOf(update.heldUp(topic))));
+            else update.add(new SplitRecord.TimedOut(group, topic, List.copyOf(children)));
         });
         return !released.isEmpty();
+    }
+
+    private static boolean isBusy(SplitUpdate update, ProbedParent parent) {
+        long pausedAgeMs = update.nowMs() - update.progress().pausedMs(parent.id());
+        return Math.min(pausedAgeMs, parent.reading().pastAgeMs()) > MAX_FETCH_IDLE_MS;
     }
 
     private static long timeoutMs(boolean isStalled, Activity activity) {
