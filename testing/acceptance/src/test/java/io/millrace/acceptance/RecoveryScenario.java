@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.cli.Advice;
 import io.millrace.cli.CliRun;
 import io.millrace.cli.JsonTree;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,8 +61,23 @@ class RecoveryScenario {
                 List.of("old"),
                 succeed("consume", "logs", "--partition", "" + kept).lines());
 
+        var setAside =
+                Await.value("the records that were given up", Await.DEFAULT_TIMEOUT, () -> straySegment(givenUp));
+        var dump = CliRun.of("log", "dump", setAside.toString(), "--records").exits(0);
+        assertTrue(dump.out().contains("old"), dump::out);
+
         replaceNodeWithOnlyReplica();
         recoverAgainAndGiveUpTheOthers();
+    }
+
+    private Optional<Path> straySegment(int partition) {
+        var strays =
+                cluster.dataDir(3).toFile().listFiles((_, name) -> name.matches("logs-" + partition + "\\..*-stray"));
+        return Stream.ofNullable(strays)
+                .flatMap(Stream::of)
+                .map(stray -> stray.toPath().resolve("00000000000000000000.log"))
+                .filter(Files::exists)
+                .findFirst();
     }
 
     private void createOnEachNode(String topic) {
