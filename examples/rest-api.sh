@@ -164,7 +164,7 @@ on_link POST "$link/forward" --data '{"on": false}'
 on_link POST "$link/check"
 on_link POST "$link/verify" --data '{"topic": "copy.'"$topic"'", "partition": 0}'
 on_link POST "$link/promote" --data '{"timeout_ms": 10000}'
-on_link POST "$link/failover"
+on_link POST "$link/failover?allow_loss=true"
 on_link POST "$link/reverse" --data '{'"$from"', "dry_run": true}'
 on_link POST links/unfence --data '{"topics": ["'"$topic"'"], "dry_run": true}'
 on_link DELETE "$link"

@@ -108,9 +108,9 @@ record LossyChange(
                     .after(QUEUE)
                     .by("dlq purge dlq.@.q")
                     .request("POST dlq/dlq.@.q/purge {}")
-                    .dialog("/queues/@.q", "Purge dead letters", Map.of("which", "all")),
+                    .dialog("/queues/@.q/dead", "Purge dead letters", Map.of("which", "all")),
             of("create a queue whose jobs have expired", "will expire", "topics/@.q /config/delivery.ttl.ms")
-                    .after("produce @.q 1 2 3")
+                    .after("POST topics/@.q/messages {'value': 1} {'value': 2} {'value': 3}")
                     .by("queue create @.q --ttl 1ms")
                     .request("POST queues {'name': '@.q', 'ttl_ms': '1ms'}")
                     .file("{queues: [{name: @.q, ttl: 1ms}]}"));

@@ -1,5 +1,6 @@
 package io.millrace.cli.link;
 
+import io.millrace.client.link.LinkCosts;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.LossConfirmation;
 import io.millrace.client.link.LinkRequests;
@@ -43,10 +44,10 @@ final class LinkFailover extends NamedLinkCommand {
         if (!isRepeated) {
             for (var topic : topics.uncopied(link))
                 note("warning: %s was not being copied, so its records may be missing".formatted(topic));
-            confirmation.require(
-                    context(),
-                    "Fail over %s? What is not copied yet stays missing. Lag: %s."
-                            .formatted(LinkText.size(mirrors), LinkText.lag(mirrors)));
+            var question = "Fail over %s? What is not copied yet stays missing. Lag: %s."
+                            .formatted(LinkText.size(mirrors), LinkText.lag(mirrors));
+            var costs = new LinkCosts(links).ofFailover(name, topics.patterns());
+            confirmation.requireConsent(context(), question, costs, () -> costs);
             link = links.statusAfter(new LinkRequest.Failover(name, topics.patterns()));
         }
         var done = new LinkPolling(links, this::note)

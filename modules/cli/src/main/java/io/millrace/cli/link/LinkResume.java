@@ -1,5 +1,6 @@
 package io.millrace.cli.link;
 
+import io.millrace.client.link.LinkCosts;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Option;
         name = "resume",
         customSynopsis = "millrace link resume NAME [OPTION...]",
         description = "End a pause, and let stopped partitions try again.",
-        footer = {"", "--skip-gap and --truncate ask for confirmation; scripts use --yes.", LinkCommand.STATUS_JSON})
+        footer = {"", "--skip-gap and --truncate ask for confirmation; scripts use --allow-loss.", LinkCommand.STATUS_JSON})
 final class LinkResume extends NamedLinkCommand {
 
     @Mixin
@@ -51,11 +52,11 @@ final class LinkResume extends NamedLinkCommand {
         return ExitCode.OK;
     }
 
-    private LinkRequest.Repair confirmedRepair(String partitions) throws CommandException, IOException {
+    private LinkRequest.Repair confirmedRepair(String partitions) throws Exception {
         if (skipsGap) {
-            confirmation.require(
-                    context(),
-                    "Skip the gaps of %s? The records before a gap are deleted here too.".formatted(partitions));
+            var question = "Skip the gaps of %s? The records before a gap are deleted here too.".formatted(partitions);
+            var costs = LinkCosts.ofRepair(name, LinkRequest.Repair.SKIP_GAP);
+            confirmation.requireConsent(context(), question, costs, () -> costs);
             return LinkRequest.Repair.SKIP_GAP;
         }
         if (!truncates) return LinkRequest.Repair.NONE;

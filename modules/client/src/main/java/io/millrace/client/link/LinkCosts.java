@@ -14,7 +14,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the losses of a link's creation, promotion or deletion, for all interfaces. Each is of the kind
-/// [Cost.Kind#UNCOPIED], so a mere confirmation is no consent to it. What cannot be told is a loss too.
+/// [Cost.Kind#UNCOPIED], so a mere confirmation is no consent to it. A failover and a skipped gap lose records by
+/// their nature, so there it is. What cannot be told is a loss too.
 public record LinkCosts(LinkRequests links) {
 
     /// A shadow of RabbitMQ that cannot be checked may take messages away from the real queues.
@@ -35,6 +36,30 @@ public record LinkCosts(LinkRequests links) {
     /// What the link has not copied so far.
     public Costs ofDeletion(String name) throws IOException, InterruptedException {
         return find(name, null);
+    }
+
+    /// What the source has got since it last answered is unknown.
+    public Costs ofFailover(String name, NamePatterns topics) throws IOException, InterruptedException {
+        LinkStatus link;
+        try {
+            link = links.describe(name);
+        } catch (ClientException e) {
+            if (e.isMissingRight()) return Costs.of(); // the failover is refused too, and audited
+            throw e;
+        }
+        if (link.mirrors().stream().noneMatch(mirror -> !mirror.state().isDetached() && topics.matches(mirror.topic())))
+            return Costs.of();
+        var lag = link.lag();
+        var text = "an unknown number of records stays missing: those that are not copied yet"
+                + (lag == null ? "" : "; the last known lag of the link is " + lag.records());
+        return Costs.of(new Cost(Cost.Kind.RECORDS, "link " + link.name(), text, null));
+    }
+
+    /// The loss of resuming with this repair.
+    public static Costs ofRepair(String name, LinkRequest.Repair repair) {
+        if (repair != LinkRequest.Repair.SKIP_GAP) return Costs.of();
+        var text = "an unknown number of records will be deleted: those before the gaps of stopped partitions";
+        return Costs.of(new Cost(Cost.Kind.RECORDS, "link " + name, text, null));
     }
 
     /// @param promoted null for the deletion

@@ -123,7 +123,7 @@ function repair(page) {
     action: 'Repair',
     dangerous: true,
     content: [topicsField(), field('How', select('repair', Object.entries(choices)))],
-    submit: values => page.post('resume', {topics: patterns(values.topics), repair: values.repair}),
+    submit: values => page.post('resume', {topics: patterns(values.topics), repair: values.repair}, {allow_loss: true}),
   });
 }
 
@@ -158,7 +158,7 @@ function failOver(page) {
     content: [
       paragraph(`The mirrors become writable at once. Open transactions are aborted, and what is not copied yet stays missing. Lag in messages: ${lagInMessages(page.link)}.`),
       topicsField()],
-    submit: values => page.post('failover', {topics: patterns(values.topics)}),
+    submit: values => page.post('failover', {topics: patterns(values.topics)}, {allow_loss: true}),
   });
 }
 

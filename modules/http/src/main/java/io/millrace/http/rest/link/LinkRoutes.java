@@ -37,10 +37,10 @@ public final class LinkRoutes {
         add(routes, "PATCH", "links/{link}", LinkRoutes::alter);
         add(routes, "DELETE", "links/{link}", CONSENT, LinkRoutes::delete);
         add(routes, "POST", "links/{link}/pause", LinkRoutes::pause);
-        add(routes, "POST", "links/{link}/resume", LinkRoutes::resume);
+        add(routes, "POST", "links/{link}/resume", CONSENT, LinkRoutes::resume);
         add(routes, "POST", "links/{link}/forward", LinkRoutes::forward);
         add(routes, "POST", "links/{link}/promote", CONSENT, LinkRoutes::promote);
-        add(routes, "POST", "links/{link}/failover", LinkRoutes::failover);
+        add(routes, "POST", "links/{link}/failover", CONSENT, LinkRoutes::failover);
         add(routes, "POST", "links/{link}/reverse", LinkRoutes::reverse);
         add(routes, "POST", "links/{link}/check", LinkRoutes::check);
         add(routes, "POST", "links/{link}/verify", LinkRoutes::verify);
@@ -137,6 +137,7 @@ public final class LinkRoutes {
 
     private static RestResponse resume(RestRequest request) throws Problem, IOException, InterruptedException {
         var body = LinkBody.of(request, "topics", "repair");
+        DryRun.requireConsent(request, LinkCosts.ofRepair(name(request), body.repair), Consent.NONE);
         return status(200, request, new LinkRequest.Resume(name(request), body.draft.selectedTopics(), body.repair));
     }
 
@@ -155,6 +156,8 @@ public final class LinkRoutes {
 
     private static RestResponse failover(RestRequest request) throws Problem, IOException, InterruptedException {
         var body = LinkBody.of(request, "topics");
+        var costs = new LinkCosts(links(request)).ofFailover(name(request), body.draft.selectedTopics());
+        DryRun.requireConsent(request, costs, Consent.NONE);
         return status(202, request, new LinkRequest.Failover(name(request), body.draft.selectedTopics()));
     }
 
