@@ -162,8 +162,7 @@ public sealed interface Failure {
     /// A topic would grow, and the user has not said whether its keys are to stay in order.
     ///
     /// @param areKeysKnown false if the topic could not be searched for keys
-    /// @param partitions   how many it has now
-    record OrderUnchosen(String topic, boolean areKeysKnown, long movedPercent, int partitions) implements Failure {
+    record OrderUnchosen(String topic, boolean areKeysKnown, long movedPercent) implements Failure {
         @Override
         public String detail() {
             return ("nothing was changed: %s %s keys; %d%% of them would move to another partition, and their new"

@@ -129,10 +129,9 @@ public final class ErrorExplanation {
             case Failure.NotUpgraded _ -> "when all of them run the new release, type: millrace cluster upgrade";
             case Failure.TooManyGaps gaps -> gaps.advice();
             case Failure.Conflict conflict -> conflict.advice();
-            case Failure.OrderUnchosen growth ->
-                ("keep the order with --keep-order and a multiple of %d partitions, or give it up with --no-keep-order;"
-                                + " in a file, that is keep-order: true or false")
-                        .formatted(growth.partitions());
+            case Failure.OrderUnchosen _ ->
+                "keep the order with --keep-order and a multiple of the present partitions, or give it up with"
+                        + " --no-keep-order; in a file, that is keep-order: true or false";
             case Failure.OutOfRange value -> value.advice();
             case Failure.NoSuchQueue _ -> "see: millrace queue list";
             default -> null;

@@ -1,8 +1,8 @@
 package io.millrace.cli.link;
 
-import io.millrace.client.link.LinkCosts;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.LossConfirmation;
+import io.millrace.client.link.LinkCosts;
 import io.millrace.client.link.LinkRequests;
 import io.millrace.model.link.LinkRequest;
 import java.time.Duration;
@@ -45,7 +45,7 @@ final class LinkFailover extends NamedLinkCommand {
             for (var topic : topics.uncopied(link))
                 note("warning: %s was not being copied, so its records may be missing".formatted(topic));
             var question = "Fail over %s? What is not copied yet stays missing. Lag: %s."
-                            .formatted(LinkText.size(mirrors), LinkText.lag(mirrors));
+                    .formatted(LinkText.size(mirrors), LinkText.lag(mirrors));
             var costs = new LinkCosts(links).ofFailover(name, topics.patterns());
             confirmation.requireConsent(context(), question, costs, () -> costs);
             link = links.statusAfter(new LinkRequest.Failover(name, topics.patterns()));

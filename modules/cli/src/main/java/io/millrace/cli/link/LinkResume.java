@@ -1,14 +1,13 @@
 package io.millrace.cli.link;
 
-import io.millrace.client.link.LinkCosts;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.LossConfirmation;
+import io.millrace.client.link.LinkCosts;
 import io.millrace.client.link.LinkDocuments;
 import io.millrace.client.link.LinkRequests;
 import io.millrace.model.link.LinkRequest;
-import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,7 +17,11 @@ import picocli.CommandLine.Option;
         name = "resume",
         customSynopsis = "millrace link resume NAME [OPTION...]",
         description = "End a pause, and let stopped partitions try again.",
-        footer = {"", "--skip-gap and --truncate ask for confirmation; scripts use --allow-loss.", LinkCommand.STATUS_JSON})
+        footer = {
+            "",
+            "--skip-gap and --truncate ask for confirmation; scripts use --allow-loss.",
+            LinkCommand.STATUS_JSON
+        })
 final class LinkResume extends NamedLinkCommand {
 
     @Mixin

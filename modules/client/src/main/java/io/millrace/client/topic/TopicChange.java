@@ -68,7 +68,7 @@ public final class TopicChange {
         // a refusal of the cluster, such as for a missing permission, is more useful than the choice
         if (wanted.config().isEmpty()) new AddPartitions(topic.name(), from, to).validate(kafka);
         throw new ClientException(
-                new Failure.OrderUnchosen(topic.name(), keys == KeySearch.Keys.SOME, movedKeysPercent(from, to), from));
+                new Failure.OrderUnchosen(topic.name(), keys == KeySearch.Keys.SOME, movedKeysPercent(from, to)));
     }
 
     /// False if this change makes the choice, so that it needs no explanation.

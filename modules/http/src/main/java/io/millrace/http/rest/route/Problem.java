@@ -165,8 +165,7 @@ public final class Problem extends Exception {
                         409,
                         "order needs a choice",
                         growth.detail(),
-                        "keep the order (keep_order: true) with a multiple of %d partitions, or give it up (keep_order: false)"
-                                .formatted(growth.partitions()));
+                        "keep the order (keep_order: true) with a multiple of the present partitions, or give it up (keep_order: false)");
             case Failure.OutOfRange(var detail, var advice) -> of(400, "invalid setting", detail, advice);
             case Failure.NoSuchUser _ -> of(404, "no such user", failure.detail(), "list them with: GET /api/v1/users");
             case Failure.NoSuchNode _ -> of(404, "no such node", failure.detail(), "GET /api/v1/nodes lists the nodes");
