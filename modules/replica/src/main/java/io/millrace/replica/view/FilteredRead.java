@@ -16,6 +16,7 @@ import io.millrace.replica.validation.BatchCodecs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +55,10 @@ public final class FilteredRead {
     private final HeaderFilter filter;
     private final long firstOffset;
     private long nextOffset;
+
+    /// The consumer has asked for an earlier offset, so it would not leave out the deleted records of a batch.
+    private long deletedEnd;
+
     private int lastEpoch = -1;
     private long lastTimestampMs = -1;
     private boolean isFull;
@@ -121,6 +126,7 @@ public final class FilteredRead {
 
     /// Goes on after deleted offsets.
     void skipTo(long offset) {
+        if (offset > nextOffset) deletedEnd = offset;
         nextOffset = offset;
     }
 
@@ -183,7 +189,7 @@ public final class FilteredRead {
             var batch = batches.header();
             boolean isLeftOut = batch.isControl() || slice.isAborted(batch);
             var selection = isLeftOut ? Selection.Whole.NONE : selections.find(filter, batch);
-            if (selection == null) break;
+            if (selection == null || hasDeletedMatches(batch, selection)) break;
             add(batch, selection, batches.positionBytes(), source, limit);
         }
         return nextOffset > first || isFull;
@@ -197,7 +203,7 @@ public final class FilteredRead {
         long first = nextOffset;
         var scanner = codecs.scanners().take();
         try {
-            scan(read(slice), slice, limit, scanner, codecs.filter(), config);
+            scan(read(slice), slice, limit, scanner, codecs, config);
             return Errors.NONE;
         } catch (IOException e) {
             LOG.warn("cannot read the records at offset {} for a view", nextOffset, e);
@@ -237,7 +243,7 @@ public final class FilteredRead {
             LogSlice slice,
             Limit limit,
             RecordScanner scanner,
-            BatchFilter batchFilter,
+            BatchCodecs codecs,
             TopicConfig config)
             throws IOException, MalformedRecords {
         var selector = new RecordSelector(filter);
@@ -250,15 +256,44 @@ public final class FilteredRead {
             if (size > bytes.limit() - position) break;
             boolean isLeftOut = batch.isControl() || slice.isAborted(batch);
             var selection = isLeftOut ? Selection.Whole.NONE : select(batch, scanner, selector, config);
-            if (selection instanceof Selection.Uncopied(var kept)) {
-                var part = new RecordBatch(batchFilter.filter(batch, kept, BatchFilter.NO_DELETE_HORIZON), 0);
+            if (hasDeletedMatches(batch, selection)) {
+                var part = withoutDeleted(matches(batch, selection, codecs), codecs);
                 lookedAtBytes = position + size;
-                advance(batch, addPart(part, bytes::get, limit));
+                advance(batch, part == null ? endRun(bytes::get, limit) : addPart(part, bytes::get, limit));
+            } else if (selection instanceof Selection.Uncopied) {
+                lookedAtBytes = position + size;
+                advance(batch, addPart(matches(batch, selection, codecs), bytes::get, limit));
             } else {
                 add(batch, selection, position, bytes::get, limit);
             }
             position += size;
         }
+    }
+
+    private boolean hasDeletedMatches(RecordBatch batch, Selection selection) {
+        return batch.baseOffset() < deletedEnd && selection != Selection.Whole.NONE;
+    }
+
+    /// @param selection of at least one record
+    private static RecordBatch matches(RecordBatch batch, Selection selection, BatchCodecs codecs)
+            throws MalformedRecords {
+        return switch (selection) {
+            case Selection.Whole _ -> batch;
+            case Selection.Part part -> part.complete(batch);
+            case Selection.Uncopied(var kept) -> only(kept, batch, codecs);
+        };
+    }
+
+    /// Null if no record is left.
+    private @Nullable RecordBatch withoutDeleted(RecordBatch batch, BatchCodecs codecs) throws MalformedRecords {
+        var kept = new BitSet();
+        int[] index = {0};
+        codecs.reader().read(batch, record -> kept.set(index[0]++, record.offset() >= deletedEnd));
+        return kept.isEmpty() ? null : only(kept, batch, codecs);
+    }
+
+    private static RecordBatch only(BitSet kept, RecordBatch batch, BatchCodecs codecs) throws MalformedRecords {
+        return new RecordBatch(codecs.filter().filter(batch, kept, BatchFilter.NO_DELETE_HORIZON), 0);
     }
 
     /// Nothing of a batch that is too large, or that its producer has sent malformed. An error would stop

@@ -14,6 +14,7 @@ import io.millrace.wire.DeletedUnreadField;
 import io.millrace.wire.EmptyRangeField;
 import io.millrace.wire.PrivateTag;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.IsolationLevel;
@@ -26,6 +27,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Groups that commit only what they have processed, and so stay before markers and hidden records.
 @Tag("full")
@@ -90,6 +93,26 @@ class NothingToReadTest {
         assertEquals(
                 2,
                 ((MemoryRecords) fetched.records()).records().iterator().next().offset());
+    }
+
+    /// @param tags of the records of one batch, whose first two are deleted
+    @ParameterizedTest
+    @CsvSource({"aaa, [2]", "abab, [2]", "aab, []"})
+    void aReaderThatGoesOnGetsNoDeletedRecordOfTheFirstBatch(String tags, String expected) {
+        var batch = new BatchBuilder();
+        for (int i = 0; i < tags.length(); i++) {
+            var header = new Header("tag", StandardCharsets.UTF_8.encode(tags.substring(i, i + 1)));
+            batch.add(new LogRecord(i, 1, null, null, List.of(header)));
+        }
+        sites.ok(site.client.produce("t", 0, batch.build(), null));
+        deleteBefore(2);
+
+        var fetched = sites.ok(site.client.fetch("v", 0, 0, IsolationLevel.READ_COMMITTED));
+
+        var offsets = new ArrayList<Long>();
+        for (var each : ((MemoryRecords) fetched.records()).batches())
+            if (!each.isControlBatch()) each.forEach(record -> offsets.add(record.offset()));
+        assertEquals(expected, offsets.toString());
     }
 
     @Test
@@ -209,12 +232,16 @@ class NothingToReadTest {
     }
 
     private void deleteAll() {
-        var partition = new DeleteRecordsRequestData.DeleteRecordsPartition().setOffset(-1);
+        deleteBefore(-1);
+        assertEquals(site.endOffset("t", 0), site.startOffset("t", 0));
+    }
+
+    private void deleteBefore(long offset) {
+        var partition = new DeleteRecordsRequestData.DeleteRecordsPartition().setOffset(offset);
         var topic =
                 new DeleteRecordsRequestData.DeleteRecordsTopic().setName("t").setPartitions(List.of(partition));
         var request = new DeleteRecordsRequestData().setTopics(List.of(topic)).setTimeoutMs(10_000);
         site.send(site.partition("t", 0).leader(), request, 2);
-        assertEquals(site.endOffset("t", 0), site.startOffset("t", 0));
     }
 
     /// Once the coordinator has had time to notice.
