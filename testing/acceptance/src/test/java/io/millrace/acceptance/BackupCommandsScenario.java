@@ -124,14 +124,16 @@ class BackupCommandsScenario {
     }
 
     @Test
-    void aDeletionWarnsIfItsBackupHasFailed() throws Exception {
+    void aDeletionWhoseBackupHasFailedNeedsConsentAndWarns() throws Exception {
         var operator = new LinkOperator(startCluster(1).bootstrap());
         operator.run("topic create saved --partitions 1");
         operator.run("storage flush");
         assertFalse(operator.type("topic delete saved --yes").exits(0).err().contains("warning"));
 
         TempDirectories.delete(folder.resolve("topics"));
-        var deletion = operator.type("topic delete orders --yes").exits(0);
+        LinkOperator.assertShows(
+                operator.type("topic delete orders --yes").exits(2).err(), "could not be undone");
+        var deletion = operator.type("topic delete orders --allow-loss").exits(0);
         assertEquals("deleted orders", deletion.out().strip());
         LinkOperator.assertShows(deletion.err(), "warning: a restore of orders may be incomplete: ");
     }

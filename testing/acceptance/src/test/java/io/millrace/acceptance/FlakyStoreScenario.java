@@ -50,7 +50,7 @@ class FlakyStoreScenario {
                 run(node, "topic delete orders --yes");
                 run(node, "topic restore orders");
                 assertHasAllRecords(node);
-                node.run("topic", "delete", "orders", "--yes");
+                node.run("topic", "delete", "orders", "--allow-loss");
                 createTopic(node);
                 run(node, "topic restore orders --merge");
                 assertHasAllRecords(node);

@@ -110,9 +110,10 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
         var keepTime = keepTimes.get(result.topicId());
         if (keepTime == null) return;
         UndoImage.lastDeletion(context.image(), result.topicId())
-                .map(deletion ->
-                        ByteBuffer.allocate(Long.BYTES).putLong(deletion.saved().wallMs() + keepTime.toMillis()))
-                .ifPresent(until -> PrivateTag.KEPT_UNTIL.add(until.array(), result));
+                .map(deletion -> ByteBuffer.allocate(Long.BYTES)
+                        .putLong(deletion.saved().wallMs() + keepTime.toMillis())
+                        .array())
+                .ifPresent(until -> PrivateTag.KEPT_UNTIL.add(until, result));
     }
 
     /// Answers an [UndoObstacleOperation].

@@ -27,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -74,6 +75,9 @@ public final class ClusterFlush {
 
     /// The offsets of each log, as its leader has last reported them.
     private final Map<PartitionId, OffsetRange> reported = new LinkedHashMap<>();
+
+    /// The partitions of which the backup names objects that the store lacks.
+    private final SequencedSet<PartitionId> missing = new LinkedHashSet<>();
 
     private @Nullable Backup taken;
     private long uploadedRecords;
@@ -158,6 +162,11 @@ public final class ClusterFlush {
     @Nullable
     Backup backup() {
         return taken;
+    }
+
+    /// After [#run]: the partitions of which the backup names objects that the store lacks.
+    Set<PartitionId> missing() {
+        return Set.copyOf(missing);
     }
 
     /// While producers go on, uploads reach only a cut that was taken before them. If this backup fails, the last
@@ -280,7 +289,6 @@ public final class ClusterFlush {
     /// manifests are read too, as many as time allows.
     private Promise<Boolean> reportMissing() {
         long startNs = access.nowNs();
-        var missing = new LinkedHashSet<PartitionId>();
         var checked = access.holds()
                 .refresh(access)
                 .then(_ -> Task.forEachConcurrently(

@@ -14,6 +14,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.tiering.access.StoreAccess;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -26,15 +27,20 @@ import org.jspecify.annotations.Nullable;
 /// @param backup  null if none was taken
 /// @param logs    the offsets of the partitions whose leaders have responded
 /// @param readers the groups with members, by the topic whose records they read
+/// @param missing the partitions of which the backup names objects that the store lacks
 /// @param problem why something may not be saved; empty if all is
 public record SavedTopics(
-        @Nullable Backup backup, Map<PartitionId, OffsetRange> logs, Map<Uuid, List<String>> readers, String problem) {
+        @Nullable Backup backup,
+        Map<PartitionId, OffsetRange> logs,
+        Map<Uuid, List<String>> readers,
+        Set<PartitionId> missing,
+        String problem) {
 
     /// The metadata keeps no more.
     private static final int MAX_PROBLEM_CHARS = 300;
 
     public static SavedTopics nothing(String problem) {
-        return new SavedTopics(null, Map.of(), Map.of(), problem);
+        return new SavedTopics(null, Map.of(), Map.of(), Set.of(), problem);
     }
 
     /// Whether a topic is known to have never had a record.
@@ -44,7 +50,7 @@ public record SavedTopics(
                 && ends.values().stream().allMatch(end -> end == 0);
     }
 
-    /// Whether the backup is known to name every record that a topic has.
+    /// Whether the store is known to have every record that a topic has.
     boolean hasAllRecords(Topic topic) {
         return IntStream.range(0, topic.partitions().size())
                 .mapToObj(index -> new PartitionId(topic.id(), index))
@@ -53,7 +59,7 @@ public record SavedTopics(
                     long savedEnd = backup == null
                             ? 0
                             : backup.image().remoteLogs().of(id).endOffset();
-                    return log != null && log.end() <= Math.max(log.first(), savedEnd);
+                    return log != null && !missing.contains(id) && log.end() <= Math.max(log.first(), savedEnd);
                 });
     }
 

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -192,11 +193,12 @@ public final class TopicSaving {
         var flushed = probed.then(_ -> flushLocked(topics))
                 .recover(failure -> newFlush(topics)
                         .survey()
-                        .map(logs -> new SavedTopics(null, logs, Map.of(), failure.message())));
+                        .map(logs -> new SavedTopics(null, logs, Map.of(), Set.of(), failure.message())));
         return flushed.map(saved -> held.stream()
                         .allMatch(lock -> locks.isHeld(lock) || access.image().wasDeleted(lock.topic()))
-                ? new SavedTopics(saved.backup(), saved.logs(), names, saved.problem())
-                : new SavedTopics(saved.backup(), Map.of(), names, "the node that saved it lost the quorum meanwhile"));
+                ? new SavedTopics(saved.backup(), saved.logs(), names, saved.missing(), saved.problem())
+                : new SavedTopics(
+                        saved.backup(), Map.of(), names, Set.of(), "the node that saved it lost the quorum meanwhile"));
     }
 
     /// Transactions that were open may add records and markers after the first flush has begun.
@@ -224,8 +226,12 @@ public final class TopicSaving {
                         flush.run(_ -> true, UPLOAD_TIME).asTask())
                 .combine(
                         () -> newFlush(topics).survey(),
-                        (flushed, logs) ->
-                                new SavedTopics(flush.backup(), logs, Map.of(), String.join("; ", flushed.problems())));
+                        (flushed, logs) -> new SavedTopics(
+                                flush.backup(),
+                                logs,
+                                Map.of(),
+                                flush.missing(),
+                                String.join("; ", flushed.problems())));
     }
 
     private ClusterFlush newFlush(List<Uuid> topics) {
