@@ -11,7 +11,8 @@
 /// - `plan`: the steps of an operation, which are all checked before the first runs
 /// - `security`: users, ACLs and quotas
 /// - `config`: the settings of topics, groups and nodes
-/// - `topic`: creating, changing and deleting topics; metadata, leaders, offsets and sizes of partitions
+/// - `topic`: creating and deleting topics; metadata, leaders, offsets and sizes of partitions
+/// - `alter`: changing the settings, partitions and replicas of a topic
 /// - `produce`: idempotent and transactional producers
 /// - `read`: fetching committed messages, and waiting for new messages
 /// - `offset`: positions in a topic, the plan of an offset reset, and lag

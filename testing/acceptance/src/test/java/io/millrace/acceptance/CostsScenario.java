@@ -264,6 +264,17 @@ class CostsScenario {
     }
 
     @Test
+    void aNewQueueDoesNotReorderTheKeysOfOtherReaders() {
+        send(201, "POST", "topics/@.q/messages", "{'key': 'k', 'value': 1}");
+        commit("@.other", "@.q", 0);
+
+        var said = costs("queue create @.q --partitions 4");
+
+        assertTrue(said.contains("add partitions with: millrace topic alter"), said);
+        assertEquals(1, api.get("topics/" + topic + ".q").at("/num_partitions").asInt());
+    }
+
+    @Test
     void delayedRecordsMayHaveKeys() {
         costs("config set --topic @ delivery.delay=on");
         send(201, "POST", "topics/@/messages", "{'key': 'k', 'value': 1, 'headers': {'deliver-after': '1d'}}");

@@ -2,10 +2,10 @@ package io.millrace.cli.apply;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.alter.TopicChange;
 import io.millrace.client.config.ChangeSettings;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.CreateTopics;
-import io.millrace.client.topic.TopicChange;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.ImplausibleValues;
 import io.millrace.config.SettingRegistry;

@@ -18,7 +18,6 @@ import io.millrace.client.topic.DeleteRecords;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.json.Json;
-import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.access.Operation;
 import java.util.ArrayList;
 import java.util.Map;
@@ -82,7 +81,7 @@ final class TopicDeleteRecords extends AdminCommand {
         var offsets = new TreeMap<Integer, Long>();
         to.forEach((partition, offset) -> offsets.put(partition.partition(), offset));
         var plan = Plan.of(new DeleteRecords(name, offsets));
-        if (dryRun.isSet() || name.equals(TopicNameRules.SCHEMAS)) DeleteRecords.requireDeletable(kafka(), name);
+        if (dryRun.isSet()) DeleteRecords.requireDeletable(kafka(), name);
         if (!dryRun.confirm(this, plan, confirmation, "Delete these records of %s?".formatted(name)))
             return ExitCode.OK;
         confirmation.requireUnchanged(

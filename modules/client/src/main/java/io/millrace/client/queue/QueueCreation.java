@@ -3,11 +3,13 @@ package io.millrace.client.queue;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.alter.KeySearch;
 import io.millrace.client.config.ChangeSettings;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.queue.QueueSource.Claim;
 import io.millrace.client.topic.AddPartitions;
 import io.millrace.client.topic.CreateTopics;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.TopicSettings;
@@ -78,8 +80,15 @@ public final class QueueCreation {
         this.deadLetters = DeadLetterTopic.find(kafka, parts);
         this.isDeadLetterTopicAutomatic = DeadLetterTopic.isCreatedByCluster(kafka);
         this.mayAddPartitions = source.claim() == Claim.TAKE_OVER
-                || (source.claim() == Claim.SHARE && QueueSource.isAllowed(kafka, Operation.ALTER, name));
+                || (source.claim() == Claim.SHARE && wanted.partitions() != null && mayGrowForOthers(kafka, name));
         this.plannedPartitions = plannedPartitions(kafka, topicsOf(earlier).get(wanted.topicName()));
+    }
+
+    /// The other readers of the topic may rely on the order of its keys.
+    private static boolean mayGrowForOthers(RequestSender kafka, String topic)
+            throws IOException, InterruptedException {
+        return QueueSource.isAllowed(kafka, Operation.ALTER, topic)
+                && KeySearch.in(kafka, TopicMetadata.require(kafka, topic)) == KeySearch.Keys.NONE;
     }
 
     /// How many partitions the topic gets; 0 if it stays as it is.

@@ -35,7 +35,7 @@ public record AddPartitions(String topic, int from, int to, boolean keepsOrder, 
     }
 
     /// The growth of a topic after the settings of `wanted` have taken effect.
-    static AddPartitions of(RequestSender kafka, TopicSpec wanted, int from, int to, boolean asksForOrder)
+    public static AddPartitions of(RequestSender kafka, TopicSpec wanted, int from, int to, boolean asksForOrder)
             throws IOException, InterruptedException {
         var before = Setting.values(Setting.ofTopic(kafka, wanted.name()).orElse(List.of()));
         var after = new HashMap<>(before);

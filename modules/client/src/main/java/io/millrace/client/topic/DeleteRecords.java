@@ -53,10 +53,7 @@ public record DeleteRecords(String topic, Map<Integer, Long> before, boolean nee
     public static void requireDeletable(RequestSender kafka, String topic) throws IOException, InterruptedException {
         if (TopicMetadata.require(kafka, topic).isInternal())
             throw conflict("not possible for internal topic " + topic, "the cluster deletes its records itself");
-        if (topic.equals(TopicNameRules.SCHEMAS))
-            throw conflict(
-                    topic + " has the schemas of the registry",
-                    "delete those that you do not need: millrace schema delete");
+        requireNoSchemas(topic);
         var settings = Setting.ofTopic(kafka, topic).orElse(List.of());
         var view = ViewDefinition.in(settings);
         if (view.isPresent())
@@ -76,6 +73,13 @@ public record DeleteRecords(String topic, Map<Integer, Long> before, boolean nee
             throw conflict(
                     topic + " is read-only: its records come from another cluster",
                     "delete them in the cluster where they are written");
+    }
+
+    private static void requireNoSchemas(String topic) throws ClientException {
+        if (topic.equals(TopicNameRules.SCHEMAS))
+            throw conflict(
+                    topic + " has the schemas of the registry",
+                    "delete those that you do not need: millrace schema delete");
     }
 
     private static ClientException conflict(String detail, String advice) {
@@ -101,6 +105,11 @@ public record DeleteRecords(String topic, Map<Integer, Long> before, boolean nee
     @Override
     public DeleteRecords ifUndoable() {
         return new DeleteRecords(topic, before, true);
+    }
+
+    @Override
+    public void validate(RequestSender kafka) throws ClientException {
+        requireNoSchemas(topic);
     }
 
     @Override

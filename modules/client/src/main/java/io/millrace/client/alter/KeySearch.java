@@ -1,9 +1,11 @@
-package io.millrace.client.topic;
+package io.millrace.client.alter;
 
 import static io.millrace.client.LimitedSender.ifAnswered;
 
 import io.millrace.client.RequestSender;
 import io.millrace.client.read.MessageCounter;
+import io.millrace.client.topic.DelayedRecordQueries;
+import io.millrace.client.topic.OffsetLookup;
 import io.millrace.wire.record.RecordCursor;
 import java.io.IOException;
 import java.util.Map;
@@ -12,10 +14,10 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /// Finds out whether a topic has a record with a key, whose order a growth would break.
-final class KeySearch {
+public final class KeySearch {
 
     /// What the search has found.
-    enum Keys {
+    public enum Keys {
         NONE,
         SOME,
         /// The topic is too large to search, the user may not read it, or some of its records cannot be read yet.
@@ -29,7 +31,8 @@ final class KeySearch {
 
     private KeySearch() {}
 
-    static Keys in(RequestSender kafka, MetadataResponseTopic topic) throws InterruptedException {
+    /// Searches for two seconds at most.
+    public static Keys in(RequestSender kafka, MetadataResponseTopic topic) throws InterruptedException {
         var search = new KeySearch();
         boolean isComplete = ifAnswered(() -> search.searchAll(kafka, topic)).orElse(false);
         return search.found == Keys.NONE && !isComplete ? Keys.UNKNOWN : search.found;

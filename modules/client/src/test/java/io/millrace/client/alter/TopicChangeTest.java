@@ -1,4 +1,4 @@
-package io.millrace.client.topic;
+package io.millrace.client.alter;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -7,6 +7,8 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Plan;
+import io.millrace.client.topic.AddPartitions;
+import io.millrace.client.topic.TopicSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

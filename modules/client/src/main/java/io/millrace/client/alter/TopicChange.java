@@ -1,4 +1,4 @@
-package io.millrace.client.topic;
+package io.millrace.client.alter;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
@@ -8,6 +8,10 @@ import io.millrace.client.config.ChangeSettings;
 import io.millrace.client.config.Setting;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
+import io.millrace.client.topic.AddPartitions;
+import io.millrace.client.topic.DelayedRecordQueries;
+import io.millrace.client.topic.TopicMetadata;
+import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.TopicSettings;
 import java.io.IOException;
