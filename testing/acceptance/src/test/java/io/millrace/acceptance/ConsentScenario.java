@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -196,12 +197,19 @@ class ConsentScenario {
             send(200, "POST consumer-groups/@.g/offsets {'topic': '@', 'partitions': [{'partition': 0, 'offset': 2}]}");
             for (var step : change.setUp())
                 if (step.startsWith("POST ")) assertEquals(2, send(step).status() / 100, step);
+                else if (step.equals(LossyChange.FIRST_USE)) writeFirst();
                 else run(step).exits(0);
             this.before = state();
         }
 
         void write(int records) {
             send(201, "POST topics/@/messages " + "{'value': 1} ".repeat(records));
+        }
+
+        private void writeFirst() {
+            try (var producer = broker.producer(Map.of())) {
+                var _ = producer.send(new ProducerRecord<>(topic + ".q", "job"));
+            }
         }
 
         String state() {

@@ -265,7 +265,9 @@ class CostsScenario {
 
     @Test
     void aNewQueueDoesNotReorderTheKeysOfOtherReaders() {
-        send(201, "POST", "topics/@.q/messages", "{'key': 'k', 'value': 1}");
+        try (var producer = broker.producer(Map.of())) {
+            var _ = producer.send(new ProducerRecord<>(topic + ".q", "k", "v"));
+        }
         commit("@.other", "@.q", 0);
 
         var said = costs("queue create @.q --partitions 4");

@@ -29,6 +29,9 @@ record LossyChange(
     /// @param values by the name of the field
     record Dialog(String page, String button, Map<String, String> values) {}
 
+    /// A step of the set-up: a producer creates the topic `@.q` by writing to it.
+    static final String FIRST_USE = "first use";
+
     private static final String SETTINGS = "/topics/@/settings";
     private static final String OFFSET = "consumer-groups/@.g/offsets /offsets/0/offset";
     private static final List<String> QUEUE = List.of(
@@ -110,7 +113,7 @@ record LossyChange(
                     .request("POST dlq/dlq.@.q/purge {}")
                     .dialog("/queues/@.q/dead", "Purge dead letters", Map.of("which", "all")),
             of("create a queue whose jobs have expired", "will expire", "topics/@.q /config/delivery.ttl.ms")
-                    .after("POST topics/@.q/messages {'value': 1} {'value': 2} {'value': 3}")
+                    .after(FIRST_USE)
                     .by("queue create @.q --ttl 1ms")
                     .request("POST queues {'name': '@.q', 'ttl_ms': '1ms'}")
                     .file("{queues: [{name: @.q, ttl: 1ms}]}"));

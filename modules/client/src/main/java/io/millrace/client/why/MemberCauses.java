@@ -281,8 +281,8 @@ record MemberCauses(
         return new Cause(
                 Cause.Kind.SLOW,
                 summary,
-                "More members would get no partition. Make them faster, or add partitions, which moves keys:",
-                "millrace topic alter %s --partitions %d".formatted(argument(topic), 2 * partitions));
+                "More members would get no partition. Make them faster, or add partitions:",
+                "millrace topic alter %s --partitions %d --keep-order".formatted(argument(topic), 2 * partitions));
     }
 
     private String lastDeparture() {

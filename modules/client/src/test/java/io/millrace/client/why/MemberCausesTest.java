@@ -71,7 +71,7 @@ class MemberCausesTest {
     @Test
     void aMemberThatFetchesIsSlowOnlyIfItCommits() {
         assertEquals(
-                "millrace topic alter orders --partitions 2",
+                "millrace topic alter orders --partitions 2 --keep-order",
                 group(backlog(0, 9, 0), 0, 0).findSlowness().getFirst().command());
         assertEquals(
                 List.of(Cause.Kind.NOT_COMMITTING),
