@@ -1,7 +1,9 @@
 package io.millrace.replica;
 
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.quota.DiskQuota;
 import io.millrace.model.Promise;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -13,15 +15,19 @@ import org.jspecify.annotations.Nullable;
 /// had transactions. With a history of backups, all records are uploaded before their deletion, so that an
 /// operator can undo it.
 ///
-/// Invariant: with a history, retention deletes records that the store lacks only if the disk is short of space.
+/// Invariant: with a history, retention deletes records that the store lacks only if they take space that
+/// producers need; see [#isShortOfSpace].
 public final class RestorableInput {
 
     /// After this time DeleteRecords goes on without the upload, because Kafka's clients expect it to work.
     private static final long MAX_WAIT_MS = 5_000;
 
-    /// Retention starts an upload at most this often. On a disk that is short of space, it waits for that upload for
+    /// Retention starts an upload at most this often. While space is short, it waits for that upload for
     /// twice as long without any progress.
     private static final long RETENTION_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
+
+    /// A node that stops has resigned too, but for a shorter time than this.
+    private static final long MAX_STOP_NS = TimeUnit.SECONDS.toNanos(60);
 
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -34,6 +40,9 @@ public final class RestorableInput {
     private @Nullable Long retentionUploadNs;
 
     private long seenRemoteEnd;
+
+    /// Since when retention has seen a replica on a node that has resigned; null if it has last seen none.
+    private @Nullable Long resignedNs;
 
     RestorableInput(Partition partition, ShardReplication replication) {
         this.partition = partition;
@@ -77,7 +86,10 @@ public final class RestorableInput {
     /// uploaded.
     long limitRetention(long offset) {
         long uploaded = uploadedEnd();
-        if (offset <= uploaded || !keepsHistory()) return offset;
+        if (offset <= uploaded || !keepsHistory()) {
+            resignedNs = null;
+            return offset;
+        }
 
         long nowNs = replication.clock().monotonicNs();
         boolean isUploading = uploaded < awaitedEnd;
@@ -90,7 +102,28 @@ public final class RestorableInput {
             awaitedEnd = Math.max(awaitedEnd, offset);
         }
         boolean isAdvancing = uploadsHistory() && nowNs - retentionUploadNs < 2 * RETENTION_INTERVAL_NS;
-        return isAdvancing || partition.tiers().local().diskSpace().missingBytes() <= 0 ? uploaded : offset;
+        if (!hasResignedReplica()) resignedNs = null;
+        else if (resignedNs == null) resignedNs = nowNs;
+        return isAdvancing || !isShortOfSpace(nowNs) ? uploaded : offset;
+    }
+
+    /// Whether this disk is nearly full, the disk of a follower is full, or a disk quota of the topic is exceeded.
+    private boolean isShortOfSpace(long nowNs) {
+        var image = replication.image();
+        var exceeded = image.accessControl().exceededDiskQuotas();
+        return partition.tiers().local().diskSpace().missingBytes() > 0
+                || (resignedNs != null && nowNs - resignedNs >= MAX_STOP_NS)
+                || image.topic(partition.id().topicId())
+                        .filter(topic -> !DiskQuota.countingPrefixes(image, exceeded, topic)
+                                .isEmpty())
+                        .isPresent();
+    }
+
+    /// A leader does not know the free space of its followers. But a node resigns when it cannot write to its disk.
+    private boolean hasResignedReplica() {
+        return partition.state().replicas().stream()
+                .flatMap(id -> replication.image().node(id).stream())
+                .anyMatch(node -> node.state() == NodeState.RESIGNED && !node.isDemoted());
     }
 
     private boolean uploadsHistory() {

@@ -3,15 +3,21 @@ package io.millrace.sim.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.millrace.metadata.command.AccessCommand.AlterQuotas;
+import io.millrace.metadata.command.AccessCommand.QuotaChange;
+import io.millrace.metadata.command.AccessCommand.QuotaEdit;
+import io.millrace.metadata.image.QuotaEntity;
+import io.millrace.metadata.quota.DiskQuota;
 import io.millrace.sim.store.StoreFault;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.TieringConfig;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// With a history, retention deletes only what the store has, unless the disk is short of space.
+/// With a history, retention deletes only what the store has, unless space is short.
 @Tag("full")
 class RetentionWithHistoryTest {
 
@@ -59,6 +65,37 @@ class RetentionWithHistoryTest {
                 .host()
                 .disk();
         disk.setCapacity(disk.totalBytes(ClusterNode.DATA_DIR) / 100);
+        cluster.await("the records expire", () -> cluster.remote("orders").startOffset() == 3);
+    }
+
+    @Test
+    void retentionGoesOnWhenTheDiskOfAFollowerIsFull() {
+        cluster.createTopic("orders", "retention.ms=1000");
+        cluster.fail(_ -> true, StoreFault.DROPPED);
+        cluster.write("orders", 3);
+        int follower = cluster.nodes.partition("orders").leader() == 2 ? 3 : 2;
+        cluster.nodes.node(follower).host().disk().setCapacity(1);
+        // for so long, the node might only be stopping
+        assertRecordsStay(55_000);
+
+        cluster.runFor(10_000);
+        cluster.await("the records expire", () -> cluster.remote("orders").startOffset() == 3);
+        cluster.await(
+                "the follower deletes them",
+                () -> cluster.replica("orders", follower)
+                        .filter(replica -> replica.logStartOffset() == 3)
+                        .isPresent());
+    }
+
+    @Test
+    void retentionGoesOnWhenADiskQuotaIsExceeded() {
+        cluster.createTopic("orders", "retention.ms=1000");
+        cluster.fail(_ -> true, StoreFault.DROPPED);
+        cluster.write("orders", 3);
+        assertRecordsStay(10_000);
+
+        var quota = new QuotaChange(QuotaEntity.ofTopicPrefix("ord"), List.of(new QuotaEdit(DiskQuota.NAME, 1.0)));
+        cluster.submit(new AlterQuotas(List.of(quota), false));
         cluster.await("the records expire", () -> cluster.remote("orders").startOffset() == 3);
     }
 
