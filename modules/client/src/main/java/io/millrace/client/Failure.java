@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.client.plan.Cost;
 import io.millrace.model.access.MissingRight;
 import java.util.List;
 import java.util.Optional;
@@ -150,12 +151,17 @@ public sealed interface Failure {
 
     /// The cluster has refused a deletion, because the object store has not got the records.
     ///
-    /// @param subject such as `topic orders`
-    record NotUndoable(String subject, String reason) implements Failure {
+    /// @param outcome what was deleted and what was not, such as `topic orders was not deleted`
+    record NotUndoable(String topic, String outcome, String reason) implements Failure {
+
+        /// What the user has to accept so that the deletion goes on.
+        public Cost cost() {
+            return Cost.ofMissingUndo(topic, reason);
+        }
 
         @Override
         public String detail() {
-            return "nothing was deleted in %s, because that could not be undone now: %s".formatted(subject, reason);
+            return "%s, because the deletion cannot be undone now: %s".formatted(outcome, reason);
         }
     }
 

@@ -69,7 +69,7 @@ public enum PrivateTag {
     /// result of such a topic or partition has this mark, and `POLICY_VIOLATION`.
     IF_UNDOABLE(20_220),
 
-    /// Beside [#BACKUP_PROBLEM], in each deleted topic that the store keeps: until when, as an i64 of wall time.
+    /// In each deleted topic that was saved in the store without a problem: until when, as an i64 of wall time.
     KEPT_UNTIL(20_221),
 
     // CreatePartitions

@@ -132,7 +132,7 @@ class BackupCommandsScenario {
 
         TempDirectories.delete(folder.resolve("topics"));
         LinkOperator.assertShows(
-                operator.type("topic delete orders --yes").exits(2).err(), "could not be undone");
+                operator.type("topic delete orders --yes").exits(2).err(), "cannot be undone now");
         var deletion = operator.type("topic delete orders --allow-loss").exits(0);
         assertEquals("deleted orders", deletion.out().strip());
         LinkOperator.assertShows(deletion.err(), "warning: a restore of orders may be incomplete: ");

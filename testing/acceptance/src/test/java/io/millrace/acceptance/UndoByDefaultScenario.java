@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.CliRun;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,12 +79,44 @@ class UndoByDefaultScenario {
         assertTrue(hasFiles(objects));
         node.awaitLog("\"action\":\"DeleteTopics\",\"on\":[\"topic salaries\"]");
 
-        run(2, "topic", "delete", "salaries", "--erase");
-        run(0, "topic", "delete", "salaries", "--erase", "--yes");
+        run(2, "topic", "delete", "salaries", "--erase-only");
+        run(0, "topic", "delete", "salaries", "--erase-only", "--yes");
 
         assertFalse(hasFiles(objects));
         var restore = CliRun.at(node.bootstrap(), new byte[0], "topic", "restore", "salaries");
         assertTrue(restore.exitCode() != 0 && restore.err().contains("erased"), restore::toString);
+    }
+
+    @Test
+    void theAdvisedErasureLeavesANewTopicOfTheNameAlone() {
+        var first = objectsOf(fill("visits"));
+        var advice = run(0, "topic", "delete", "visits", "--yes").err();
+        var command = advice.substring(advice.lastIndexOf("topic delete")).strip() + " --yes";
+        var second = objectsOf(fill("visits"));
+        assertEquals("erased visits", run(0, command.split(" ")).out().strip());
+        assertFalse(hasFiles(first));
+        assertEquals(VALUES, node.values("visits"));
+
+        api.expect(200, "DELETE", "topics/visits", "");
+        fill("visits");
+        api.expect(409, "DELETE", "topics/visits?erase_only=true&allow_loss=false", "");
+        assertTrue(hasFiles(second));
+        var erasure = api.expect(200, "DELETE", "topics/visits?erase_only=true", "");
+        assertEquals("[] [\"visits\"]", erasure.get("deleted") + " " + erasure.get("erased"));
+        assertFalse(hasFiles(second));
+        assertEquals(VALUES, node.values("visits"));
+    }
+
+    @Test
+    void whatCannotBeErasedIsRefused() {
+        fill("source");
+        run(0, "topic", "view", "create", "part", "--from", "source", "--where", "EXISTS urgent");
+        var refusal = run(1, "topic", "delete", "part", "--erase", "--yes");
+        assertTrue(refusal.err().contains("its records are in source"), refusal::err);
+        api.get("topics/part");
+        run(1, "topic", "delete", "source", "--erase-only", "--yes");
+        run(0, "topic", "delete", "source", "--erase-only", "--if-exists", "--yes");
+        assertEquals(VALUES, node.values("source"));
     }
 
     @Test
@@ -139,7 +173,53 @@ class UndoByDefaultScenario {
         assertTrue(refusal.err().contains("--allow-loss"), refusal::err);
         run(0, "produce", "paused", "three");
         assertEquals(List.of("one", "two", "three"), node.values("paused"));
-        api.expect(200, "DELETE", "topics/paused?allow_loss=true", "");
+
+        var problem = api.expect(409, "DELETE", "topics/paused", "");
+        assertEquals("undo", problem.at("/costs/0/kind").asText());
+        var deletion = api.expect(
+                200,
+                "DELETE",
+                "topics/paused?allow_loss=" + problem.required("consent").asText(),
+                "");
+        assertEquals(0, deletion.required("kept_in_store").size());
+        assertTrue(deletion.at("/warnings/0").asText().contains("may be incomplete"), deletion::toString);
+    }
+
+    @Test
+    void aTerminalAsksAgainIfOnlyTheNodeFindsThatThereIsNoUndo() {
+        fill("stalled");
+        run(0, "config", "set", "--topic", "stalled", "remote.log.copy.disable=true");
+        var answers = new ByteArrayInputStream("y\ny\n".getBytes(StandardCharsets.UTF_8));
+        var deletion = CliRun.onTerminal(node.bootstrap(), answers, "topic", "delete", "stalled")
+                .exits(0);
+        assertTrue(deletion.err().contains("Accept this loss?"), deletion::err);
+    }
+
+    @Test
+    void theConsoleAsksAgainIfOnlyTheNodeFindsThatThereIsNoUndo() {
+        fill("halted");
+        run(0, "config", "set", "--topic", "halted", "remote.log.copy.disable=true");
+        try (var browser = Browser.open()) {
+            openDeletion(browser, "halted");
+            browser.click("dialog [type=submit]");
+            browser.clickText("Delete anyway");
+            browser.awaitText("#notes", "Deleted halted. Warning: a restore of halted may be incomplete");
+        }
+    }
+
+    @Test
+    void aPurgeThatCannotBeUndoneLeavesTheDelayedRecords() {
+        run(0, "queue", "create", "jobs");
+        run(0, "config", "set", "--topic", "jobs", "remote.log.copy.disable=true");
+        run(0, "produce", "jobs", "now");
+        run(0, "produce", "jobs", "later", "--delay", "1h");
+
+        var refusal = run(2, "queue", "purge", "jobs", "--yes");
+        assertTrue(refusal.err().contains("the delayed records of jobs were not deleted"), refusal::err);
+        run(2, "topic", "delayed", "purge", "jobs", "--yes");
+        var consent = api.expect(409, "DELETE", "topics/jobs/delayed", "").required("consent");
+        var purge = api.expect(200, "DELETE", "topics/jobs/delayed?allow_loss=" + consent.asText(), "");
+        assertEquals(1, purge.required("deleted_messages").asInt());
     }
 
     @Test
@@ -174,7 +254,9 @@ class UndoByDefaultScenario {
         assertEquals(VALUES, node.values("bills"));
 
         run(0, "topic", "delete", "empty");
-        run(0, "topic", "delete", "bills", "--allow-loss");
+        var deletion = run(0, "topic", "delete", "bills", "--allow-loss");
+        assertTrue(
+                deletion.err().contains("may be incomplete") && !deletion.err().contains("keeps"), deletion::err);
         TestTopics.get(admin.deleteTopics(List.of("mails")).all());
     }
 

@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// every event loop of this node has applied the deletion, so that the client can create the topics again at once.
 public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequestData, DeleteTopicsResponseData> {
 
+    static final String HIDDEN_PROBLEM = "the node's log says why";
+
     private static final int FIRST_VERSION_WITH_STRICT_QUOTA = 5;
 
     private final Quorum quorum;
@@ -110,6 +112,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
         var keepTime = keepTimes.get(result.topicId());
         if (keepTime == null) return;
         UndoImage.lastDeletion(context.image(), result.topicId())
+                .filter(deletion -> deletion.saved().problem().isEmpty())
                 .map(deletion -> ByteBuffer.allocate(Long.BYTES)
                         .putLong(deletion.saved().wallMs() + keepTime.toMillis())
                         .array())
@@ -130,9 +133,13 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
                         : new Obstacle(found.topics(), visible(context, found.reason())));
     }
 
-    /// A problem may name the store and other topics, so it is shown only to users who may describe the cluster.
     private static String visible(RequestContext context, String problem) {
-        return context.access().allowsInCluster(Operation.DESCRIBE) ? problem : "the node's log says why";
+        return maySeeProblems(context) ? problem : HIDDEN_PROBLEM;
+    }
+
+    /// A problem may name the store and other topics, so it is shown only to users who may describe the cluster.
+    static boolean maySeeProblems(RequestContext context) {
+        return context.access().allowsInCluster(Operation.DESCRIBE);
     }
 
     /// While a topic was being saved, another request may have deleted it. A new topic of its name stays.

@@ -61,7 +61,7 @@ public record CommandContext(
     }
 
     /// Whether the user can be asked for confirmation: input and output are terminals.
-    boolean canPrompt() {
+    public boolean canPrompt() {
         return isInputTerminal && isOutputTerminal;
     }
 

@@ -33,9 +33,9 @@ final class DelayedPurge extends DelayedCommand {
     @Override
     void execute(DelayedRecordQueries queries, Uuid topicId) throws Exception {
         var step = new PurgeDelayedRecords(name, topicId);
-        var question = "Delete all delayed records of %s? They are lost permanently.".formatted(name);
+        var question = "Delete all delayed records of %s?".formatted(name);
         if (!dryRun.confirm(this, Plan.of(step), confirmation, question)) return;
-        long purged = step.purge(kafka());
+        long purged = (confirmation.acceptsNoUndo() ? step : step.ifUndoable()).purge(kafka());
         if (json) print(Json.object("name", name, "purged", purged));
         else out().println("purged %s of %s".formatted(CountFormat.format(purged, "delayed record"), name));
     }

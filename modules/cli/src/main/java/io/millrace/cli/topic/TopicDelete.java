@@ -1,15 +1,19 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.LossConfirmation;
 import io.millrace.cli.command.ProgressNotes;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.FieldNames;
 import io.millrace.client.activity.ClientList;
 import io.millrace.client.activity.NodeSurvey;
+import io.millrace.client.plan.Costs;
 import io.millrace.client.topic.DeleteTopics;
 import io.millrace.client.topic.EraseTopics;
 import io.millrace.client.topic.TopicDeletion;
@@ -19,13 +23,10 @@ import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
 import java.io.IOException;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
@@ -42,7 +43,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Asks before a loss; scripts use --allow-loss.",
             "With an object store, `topic restore` undoes the deletion; if the store is down, --yes is not enough.",
-            "JSON: {\"deleted\":[],\"keptInStore\":[{\"topic\",\"untilMs\"}],\"erased\":[]}"
+            "JSON: {\"deleted\":[],\"keptInStore\":[{\"topic\",\"untilMs\"}],\"erased\":[],\"warnings\":[]}"
         })
 final class TopicDelete extends AdminCommand {
 
@@ -60,15 +61,40 @@ final class TopicDelete extends AdminCommand {
     @Option(
             names = "--erase",
             description = "Also erase their records from the object store now, with those of earlier topics of these"
-                    + " names. Works for topics that are deleted already.")
+                    + " names.")
     private boolean erases;
+
+    @Option(
+            names = "--erase-only",
+            description = "Delete no topic: only erase from the object store the deleted topics of these names.")
+    private boolean onlyErases;
 
     @Mixin
     private final DryRun dryRun = new DryRun();
 
     @Override
     public int execute() throws Exception {
-        var topics = TopicQueries.describeExisting(kafka(), names);
+        if (erases && onlyErases)
+            throw CommandException.usage("--erase deletes the topics, and --erase-only does not", "give one of them");
+        var topics = onlyErases ? List.<MetadataResponseTopic>of() : TopicQueries.describeExisting(kafka(), names);
+        var deletion = onlyErases ? TopicDeletion.ofDeleted(kafka(), names, ifExists) : deletionOf(topics);
+        if (deletion.plan().steps().isEmpty()) {
+            if (json) print(deletion.run(kafka(), false).toJson(FieldNames.CAMEL_CASE));
+            else note(onlyErases ? "nothing to erase" : "nothing to delete");
+            return ExitCode.OK;
+        }
+        var existing = deletion.step().topics();
+        warnOfProducers(existing);
+        if (!dryRun.confirm(this, deletion.plan(), confirmation, question(topics, deletion))) return ExitCode.OK;
+        confirmation.requireUnchanged(List.copyOf(deletion.step().ids().values()), () -> idsOf(existing));
+        var result = runAsking(deletion);
+        result.warnings().forEach(warning -> note("warning: " + warning));
+        if (json) print(result.toJson(FieldNames.CAMEL_CASE));
+        else printText(deletion, result);
+        return ExitCode.OK;
+    }
+
+    private TopicDeletion deletionOf(List<MetadataResponseTopic> topics) throws Exception {
         var existing = topics.stream().map(MetadataResponseTopic::name).toList();
         var erased = new ArrayList<String>();
         for (var name : new LinkedHashSet<>(names)) {
@@ -76,39 +102,45 @@ final class TopicDelete extends AdminCommand {
             else if (!ifExists && !existing.contains(name))
                 throw TopicQueries.notFound(name, TopicQueries.topicNames(kafka()));
         }
-        var deletion = TopicDeletion.of(DeleteTopics.of(topics), ViewDefinition.all(kafka()), erased);
-        if (existing.isEmpty() && erased.isEmpty()) {
-            if (json) print(deletion.toJson(FieldNames.CAMEL_CASE, new TreeMap<>()));
-            else note("nothing to delete");
-            return ExitCode.OK;
-        }
-        warnOfProducers(existing);
-        if (!dryRun.confirm(this, deletion.plan(), confirmation, question(topics, deletion))) return ExitCode.OK;
-        confirmation.requireUnchanged(List.copyOf(deletion.step().ids().values()), () -> idsOf(existing));
-        SortedMap<String, Instant> keptUntil;
-        // with a history in an object store, the cluster first uploads the last records
-        try (var _ = new ProgressNotes(this, () -> "waiting for the deletion")) {
-            keptUntil = deletion.run(kafka(), confirmation.acceptsNoUndo(), warning -> note("warning: " + warning));
-        }
-        if (json) print(deletion.toJson(FieldNames.CAMEL_CASE, keptUntil));
-        else printText(deletion, keptUntil);
-        return ExitCode.OK;
+        return TopicDeletion.of(DeleteTopics.of(topics), ViewDefinition.all(kafka()), erased);
     }
 
-    private void printText(TopicDeletion deletion, SortedMap<String, Instant> keptUntil) {
+    /// Asks a user at a terminal again if the cluster finds only now that the deletion cannot be undone.
+    private TopicDeletion.Result runAsking(TopicDeletion deletion) throws Exception {
+        try {
+            return runWithNotes(deletion);
+        } catch (ClientException e) {
+            if (!(e.failure() instanceof Failure.NotUndoable refusal)
+                    || !context().canPrompt()) throw e;
+            var costs = Costs.of(refusal.cost());
+            costs.lines().forEach(this::note);
+            confirmation.requireConsent(context(), LossConfirmation.ACCEPT_LOSS, costs, () -> costs);
+            return runWithNotes(deletion);
+        }
+    }
+
+    /// With a history in an object store, the cluster first uploads the last records.
+    private TopicDeletion.Result runWithNotes(TopicDeletion deletion) throws Exception {
+        try (var _ = new ProgressNotes(this, () -> "waiting for the deletion")) {
+            return deletion.run(kafka(), confirmation.acceptsNoUndo());
+        }
+    }
+
+    private void printText(TopicDeletion deletion, TopicDeletion.Result result) {
         deletion.step().topics().forEach(name -> out().println("deleted " + name));
         deletion.views()
                 .forEach((name, view) -> out().println("deleted %s, a view of %s".formatted(name, view.source())));
-        deletion.erased().forEach(name -> out().println("erased " + name));
-        keptUntil.forEach((name, until) -> note("""
+        result.erased().forEach(name -> out().println("erased " + name));
+        result.keptUntil().forEach((name, until) -> note("""
                 the object store keeps the records of %1$s until %2$s at least
                   to undo the deletion: millrace topic restore %1$s
-                  to erase them now:    millrace topic delete %1$s --erase""".formatted(name, until.truncatedTo(ChronoUnit.SECONDS))));
+                  to erase them now:    millrace topic delete %1$s --erase-only""".formatted(name, until.truncatedTo(ChronoUnit.SECONDS))));
     }
 
     /// A producer asks for its topic again and again, and that creates it. Other commands are left out: they have
     /// the identity of this command, so they seem connected also after they have ended.
     private void warnOfProducers(List<String> topics) throws Exception {
+        if (topics.isEmpty()) return;
         List<ClientReport> clients;
         try {
             var query = ClientQuery.of("", topics.size() == 1 ? topics.getFirst() : "");
@@ -138,7 +170,9 @@ final class TopicDelete extends AdminCommand {
     }
 
     private static String question(List<MetadataResponseTopic> topics, TopicDeletion deletion) {
-        if (topics.isEmpty()) return "Erase %s from the object store?".formatted(String.join(", ", deletion.erased()));
+        if (topics.isEmpty())
+            return "Erase the deleted topics named %s from the object store?"
+                    .formatted(String.join(", ", deletion.erased()));
         int partitions =
                 topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
         var views = deletion.views().keySet();

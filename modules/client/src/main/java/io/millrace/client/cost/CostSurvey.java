@@ -187,8 +187,7 @@ public final class CostSurvey {
         var obstacle = ifAnswered(() -> kafka.send(Call.of(UNDO_OBSTACLE.request(List.copyOf(deleted)))))
                 .flatMap(UNDO_OBSTACLE::readResponse)
                 .orElse(Obstacle.NONE);
-        var text = "the deletion cannot be undone, because the object store cannot be used: " + obstacle.reason();
-        for (var topic : obstacle.topics()) costs.add(new Cost(Kind.UNDO, "topic " + topic, text, null));
+        for (var topic : obstacle.topics()) costs.add(Cost.ofMissingUndo(topic, obstacle.reason()));
     }
 
     private void addStoppedProducers() throws InterruptedException {

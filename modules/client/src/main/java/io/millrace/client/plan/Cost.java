@@ -49,6 +49,11 @@ public record Cost(
         }
     }
 
+    /// The cost of the kind [Kind#UNDO].
+    public static Cost ofMissingUndo(String topic, String reason) {
+        return new Cost(Kind.UNDO, "topic " + topic, "the deletion cannot be undone now: " + reason, null);
+    }
+
     /// A loss whose size is unknown is a loss, too.
     public boolean isLoss() {
         return kind.compareTo(Kind.DECLARATION) <= 0;

@@ -1,6 +1,7 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.FieldNames;
 import io.millrace.client.RequestSender;
 import io.millrace.client.group.SetOffsets;
@@ -119,11 +120,19 @@ public record QueuePurging(String name, Plan plan, @Nullable Long records, long 
         /// A delayed record that becomes due meanwhile is deleted with the others.
         @Override
         public void run(RequestSender kafka) throws IOException, InterruptedException {
-            DelayedRecordQueries.of(kafka).purge(topic, Uuid.ZERO_UUID);
+            long purged = DelayedRecordQueries.of(kafka).purge(topic, Uuid.ZERO_UUID, needsUpload);
             var ends = new TreeMap<Integer, Long>();
             for (int partition : QueueTopic.find(kafka, topic).leaders().keySet())
                 ends.put(partition, DeleteRecordsRequest.HIGH_WATERMARK);
-            new DeleteRecords(topic, ends, needsUpload).run(kafka);
+            try {
+                new DeleteRecords(topic, ends, needsUpload).run(kafka);
+            } catch (ClientException e) {
+                if (purged == 0 || !(e.failure() instanceof Failure.NotUndoable refusal)) throw e;
+                throw new ClientException(new Failure.NotUndoable(
+                        topic,
+                        "the delayed records were saved and deleted, but " + refusal.outcome(),
+                        refusal.reason()));
+            }
         }
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.client.topic;
 
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Subject;
 import io.millrace.client.config.Setting;
@@ -60,8 +61,10 @@ public final class DelayedRecordQueries {
     }
 
     /// Drops all records that wait, and returns their number. It is too low if the request had to be repeated.
-    public long purge(String topic, Uuid topicId) throws IOException, InterruptedException {
-        return ((Counted) ask(topic, topicId, new DelayedQuery.Purge(), Operation.DELETE)).records();
+    ///
+    /// @param needsBackup see [DelayedQuery.Purge]
+    public long purge(String topic, Uuid topicId, boolean needsBackup) throws IOException, InterruptedException {
+        return ((Counted) ask(topic, topicId, new DelayedQuery.Purge(needsBackup), Operation.DELETE)).records();
     }
 
     private DelayedAnswer ask(String topic, Uuid topicId, DelayedQuery query, Operation needed)
@@ -77,6 +80,9 @@ public final class DelayedRecordQueries {
             if (!(answer instanceof DelayedAnswer.Failed(var code, var reason))) return answer;
             if (code == Errors.TOPIC_AUTHORIZATION_FAILED)
                 throw TopicMetadata.refusal(kafka, code, topic, Subject.topic(topic), needed);
+            if (code == Errors.POLICY_VIOLATION && query.equals(new DelayedQuery.Purge(true)))
+                throw new ClientException(new Failure.NotUndoable(
+                        topic, "the delayed records of %s were not deleted".formatted(topic), reason));
             var refusal = ClientException.refused(code, Optional.of(reason), Subject.topic(topic));
             if (!refusal.failure().isTemporary() || !kafka.mayRetryUntil(deadlineNs)) throw refusal;
             Thread.sleep(RETRY_DELAY);

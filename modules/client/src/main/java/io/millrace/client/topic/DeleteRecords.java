@@ -140,14 +140,18 @@ public record DeleteRecords(String topic, Map<Integer, Long> before, boolean nee
             for (var result : kafka.send(leader.getKey(), Call.of(request), kafka.timeout())
                     .topics()) {
                 for (var partition : result.partitions()) {
-                    if (PrivateTag.IF_UNDOABLE.isIn(partition))
-                        throw new ClientException(new Failure.NotUndoable(
-                                "partition %s-%d".formatted(topic, partition.partitionIndex()),
-                                "the object store has not got its records in time"));
+                    if (PrivateTag.IF_UNDOABLE.isIn(partition)) throw notUndoable(partition.partitionIndex());
                     check(partition.errorCode(), partition.partitionIndex());
                 }
             }
         }
+    }
+
+    private ClientException notUndoable(int partition) {
+        var outcome = "the records of %s-%d were not deleted%s"
+                .formatted(topic, partition, before.size() > 1 ? " (those of other partitions may have been)" : "");
+        return new ClientException(
+                new Failure.NotUndoable(topic, outcome, "the object store has not got its records in time"));
     }
 
     private void check(short code, int partition) throws ClientException {

@@ -136,7 +136,8 @@ public record DeleteTopics(Map<String, Uuid> ids, boolean needsUpload) implement
 
     private static void check(String topic, DeletableTopicResult result) throws ClientException {
         if (PrivateTag.IF_UNDOABLE.isIn(result))
-            throw new ClientException(new Failure.NotUndoable("topic " + topic, result.errorMessage()));
+            throw new ClientException(
+                    new Failure.NotUndoable(topic, "topic %s was not deleted".formatted(topic), result.errorMessage()));
         if (result.errorCode() == Errors.UNKNOWN_TOPIC_ID.code())
             throw new ClientException(new Failure.Conflict(
                     "topic %s has been deleted meanwhile; a new topic of that name was not touched".formatted(topic),

@@ -8,6 +8,7 @@ import io.millrace.client.plan.Step;
 import io.millrace.client.storage.StorageRequests;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -51,11 +52,18 @@ public record EraseTopics(List<String> topics) implements Step {
 
     @Override
     public void run(RequestSender kafka) throws IOException, InterruptedException {
+        erase(kafka);
+    }
+
+    /// Runs the step, and returns the names of which the cluster has found deleted topics.
+    public List<String> erase(RequestSender kafka) throws IOException, InterruptedException {
         var store = new StorageRequests(kafka);
+        var found = new ArrayList<String>();
         for (var topic : topics) {
-            long objects;
-            do objects = store.erase(topic, false).objects();
-            while (objects > 0);
+            var page = store.erase(topic, false);
+            if (page.partitions() > 0) found.add(topic);
+            while (page.objects() > 0) page = store.erase(topic, false);
         }
+        return found;
     }
 }

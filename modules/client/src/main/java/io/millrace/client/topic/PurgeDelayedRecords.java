@@ -11,8 +11,14 @@ import org.apache.kafka.common.Uuid;
 
 /// Deletes all delayed records of a topic that wait.
 ///
-/// @param topicId that the topic must have, or `Uuid.ZERO_UUID`
-public record PurgeDelayedRecords(String topic, Uuid topicId) implements Step {
+/// @param topicId     that the topic must have, or `Uuid.ZERO_UUID`
+/// @param needsBackup see [Step#ifUndoable]
+public record PurgeDelayedRecords(String topic, Uuid topicId, boolean needsBackup) implements Step {
+
+    /// Deletes them also if the object store has not got them.
+    public PurgeDelayedRecords(String topic, Uuid topicId) {
+        this(topic, topicId, false);
+    }
 
     @Override
     public String description() {
@@ -30,12 +36,17 @@ public record PurgeDelayedRecords(String topic, Uuid topicId) implements Step {
     }
 
     @Override
+    public PurgeDelayedRecords ifUndoable() {
+        return new PurgeDelayedRecords(topic, topicId, true);
+    }
+
+    @Override
     public void run(RequestSender kafka) throws IOException, InterruptedException {
         purge(kafka);
     }
 
     /// Runs the step, and returns the number of deleted records.
     public long purge(RequestSender kafka) throws IOException, InterruptedException {
-        return DelayedRecordQueries.of(kafka).purge(topic, topicId);
+        return DelayedRecordQueries.of(kafka).purge(topic, topicId, needsBackup);
     }
 }

@@ -142,7 +142,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add(
                 "DELETE",
                 "topics/{topic}",
-                Set.of("dry_run", DryRun.ALLOW_LOSS, "erase", "topic_id"),
+                Set.of("dry_run", DryRun.ALLOW_LOSS, "erase", "erase_only", "topic_id"),
                 TopicChangeRoutes::delete);
         routes.add("GET", "consumer-groups", ListPage.PARAMETERS, GroupRoutes::list);
         routes.add("GET", "consumer-groups/{group}", none, GroupRoutes::describe);

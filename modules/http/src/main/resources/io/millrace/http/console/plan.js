@@ -62,7 +62,9 @@ export async function withConsent(action, send, consent) {
     return await send(consent);
   } catch (problem) {
     if (!problem.consent) throw problem;
-    await accept('Accept this loss?', action, problem);
+    // the node may find only after some steps that there is no undo; then its answer says what was deleted
+    await accept('Accept this loss?', action, problem)
+      .catch(declined => Promise.reject(problem.costs.some(cost => cost.kind === 'undo') ? problem : declined));
     return withConsent(action, send, problem.consent);
   }
 }

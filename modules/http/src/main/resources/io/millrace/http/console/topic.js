@@ -210,7 +210,9 @@ async function showSettings(content, name, summary, {signal, fail}) {
     confirmWith: name,
     content: [checkbox('erase', 'Also erase its messages from the object store now, so that it cannot be restored')],
     request: (values, mode) => send('DELETE', path`topics/${name}`, {query: {...mode, topic_id: id, erase: 'erase' in values}}),
-    done: ({kept_in_store: [kept]}) => `Deleted ${name}` + (kept ? `. The object store keeps its messages until ${time(kept.until_ms)}` : ''),
+    done: ({kept_in_store: [kept], warnings}) => `Deleted ${name}`
+      + (kept ? `. The object store keeps its messages until ${time(kept.until_ms)}` : '')
+      + warnings.map(text => `. Warning: ${text}`).join(''),
     next: '#/topics',
   });
   search.addEventListener('input', update);

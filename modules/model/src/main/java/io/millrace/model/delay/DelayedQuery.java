@@ -20,5 +20,14 @@ public sealed interface DelayedQuery {
     }
 
     /// Drop them all.
-    record Purge() implements DelayedQuery {}
+    ///
+    /// @param needsBackup whether to refuse with `POLICY_VIOLATION` if the object store is meant to allow an undo,
+    ///     and the topic cannot be saved there
+    record Purge(boolean needsBackup) implements DelayedQuery {
+
+        /// Drops them also without a backup.
+        public Purge() {
+            this(false);
+        }
+    }
 }

@@ -66,7 +66,7 @@ final class DelayQueueQueries {
         switch (next.query()) {
             case DelayedQuery.Count() -> count(next.topicId());
             case DelayedQuery.Page page -> scan(schedule.list(next.topicId(), page), this::finish);
-            case DelayedQuery.Purge() -> purge(next);
+            case DelayedQuery.Purge _ -> purge(next);
         }
     }
 

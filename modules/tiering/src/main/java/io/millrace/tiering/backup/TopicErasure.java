@@ -1,6 +1,7 @@
 package io.millrace.tiering.backup;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Deletion;
 import io.millrace.model.Failure;
 import io.millrace.model.Promise;
@@ -37,6 +38,9 @@ final class TopicErasure {
 
     /// Call this once.
     Promise<StorageAnswer> run() {
+        if (!access.image().level().includes(ClusterLevel.UNDO))
+            return Promise.completed(new StorageAnswer.Failed(
+                    Errors.POLICY_VIOLATION, "topics can be erased after: millrace cluster upgrade"));
         return access.awaitStart()
                 .then(_ -> access.within(PROBE_TIME, backups.probe()))
                 .then(_ -> access.holds().refresh(access))
@@ -88,7 +92,7 @@ final class TopicErasure {
     private StorageAnswer refusal(Failure failure) {
         return new StorageAnswer.Failed(
                 Errors.POLICY_VIOLATION,
-                "the records of %s cannot be erased: %s. See `millrace storage status`, and then erase them again"
+                "the records of %s cannot be erased: %s. See `millrace storage status`"
                         .formatted(query.topic(), failure.message()));
     }
 }

@@ -15,13 +15,17 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.Task;
 import io.millrace.model.delay.DelayedAnswer;
+import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.wire.FirstUse;
+import io.millrace.wire.operation.UndoObstacleOperation.Obstacle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -90,10 +94,35 @@ public final class TopicSaving {
                         .anyMatch(topic -> isTiered(image, topic) && !saved.hasAllRecords(topic));
     }
 
-    /// Tries the store, and says why topics could not be saved now. Empty if they could, or if no history is kept.
-    public Promise<String> findObstacle() {
-        if (access.config().history().isZero()) return Promise.completed("");
-        return probe().map(_ -> access.check().status().problem()).orElse(Failure::message);
+    /// Tries the store, and says which of the topics could not be saved now. None if no history is kept.
+    public Promise<Obstacle> findObstacle(List<String> topics) {
+        if (access.config().history().isZero()) return Promise.completed(Obstacle.NONE);
+        return probe().map(_ -> access.check().status().problem())
+                .orElse(Failure::message)
+                .map(problem -> problem.isEmpty()
+                        ? findInPartitions(topics)
+                        : new Obstacle(topics, "the object store cannot be used: " + problem));
+    }
+
+    private Obstacle findInPartitions(List<String> names) {
+        var problems = new LinkedHashMap<String, String>();
+        for (var name : names)
+            access.image().topic(name).flatMap(this::findProblem).ifPresent(problem -> problems.put(name, problem));
+        if (problems.isEmpty()) return Obstacle.NONE;
+        var more = problems.size() > 1 ? ". Further topics with a problem: " + (problems.size() - 1) : "";
+        return new Obstacle(
+                List.copyOf(problems.keySet()), problems.firstEntry().getValue() + more);
+    }
+
+    private Optional<String> findProblem(Topic topic) {
+        for (int index = 0; index < topic.partitions().size(); index++) {
+            var id = new PartitionId(topic.id(), index);
+            if (!topic.partitions().get(index).hasLeader())
+                return Optional.of("%s-%d has no leader".formatted(topic.name(), index));
+            if (access.holds().has(Hold.Reason.MISSING, id))
+                return Optional.of(new Hold(Hold.Reason.MISSING, id).describe(access.image()));
+        }
+        return Optional.empty();
     }
 
     private Task<?> probe() {
@@ -113,20 +142,24 @@ public final class TopicSaving {
 
     /// The same for the purge of the delayed records of a topic.
     /// After a failure some records may be left, which a restore must not bring back a second time.
-    public Task<DelayedAnswer> beforePurge(Uuid topic, Supplier<Promise<DelayedAnswer>> purge) {
+    ///
+    /// @param ifUnsaved makes the answer from the reason, in place of a purge of a topic that was not saved whole;
+    ///     null to purge anyway
+    public Task<DelayedAnswer> beforePurge(
+            Uuid topic, Supplier<Promise<DelayedAnswer>> purge, @Nullable Function<String, DelayedAnswer> ifUnsaved) {
         if (access.config().history().isZero()) return purge.get().asTask();
-        return whileSaved(
-                List.of(topic),
-                Duration.ZERO,
-                (saved, _) -> purge.get().then(answer -> {
-                    if (answer instanceof DelayedAnswer.Counted counted && counted.records() == 0)
-                        return Task.of(answer);
-                    var usable = answer instanceof DelayedAnswer.Failed
-                            ? SavedTopics.nothing("the purge has failed")
-                            : saved;
-                    return record(Deletion.Kind.DELAYED_RECORDS, List.of(topic), usable)
-                            .map(_ -> answer);
-                }));
+        return whileSaved(List.of(topic), Duration.ZERO, (saved, _) -> {
+            if (ifUnsaved == null || saved.problem().isEmpty())
+                return purge.get().then(answer -> recordPurge(topic, saved, answer));
+            LOG.warn("the topic {} is not purged, since that could not be undone: {}", topic, saved.problem());
+            return Task.of(ifUnsaved.apply(saved.problem()));
+        });
+    }
+
+    private Task<DelayedAnswer> recordPurge(Uuid topic, SavedTopics saved, DelayedAnswer answer) {
+        if (answer instanceof DelayedAnswer.Counted counted && counted.records() == 0) return Task.of(answer);
+        var usable = answer instanceof DelayedAnswer.Failed ? SavedTopics.nothing("the purge has failed") : saved;
+        return record(Deletion.Kind.DELAYED_RECORDS, List.of(topic), usable).map(_ -> answer);
     }
 
     private Task<?> record(Deletion.Kind kind, List<Uuid> topics, SavedTopics saved) {

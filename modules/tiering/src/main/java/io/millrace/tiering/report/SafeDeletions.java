@@ -64,27 +64,37 @@ public final class SafeDeletions {
     }
 
     /// The same for the delayed records of any topic.
+    ///
+    /// @param ifUnsaved see [TopicSaving#beforePurge]
     public Promise<DelayedAnswer> purgeDelayed(
-            Shard caller, String name, Supplier<Promise<DelayedAnswer>> purge, DelayedAnswer failure) {
+            Shard caller,
+            String name,
+            Supplier<Promise<DelayedAnswer>> purge,
+            @Nullable Function<String, DelayedAnswer> ifUnsaved,
+            DelayedAnswer failure) {
         return caller.image()
                 .topic(name)
                 .filter(topic -> covers(caller.image(), topic))
-                .map(topic -> run(caller, (own, work) -> own.beforePurge(topic.id(), work), purge, failure))
+                .map(topic -> run(caller, (own, work) -> own.beforePurge(topic.id(), work, ifUnsaved), purge, failure))
                 .orElseGet(purge);
     }
 
     /// Those of the topics whose deletion could not be undone now, although the store is meant to allow that.
     public Promise<Obstacle> findObstacle(Shard caller, List<String> names) {
         var own = saving;
-        var kept = names.stream()
-                .filter(name -> caller.image()
-                        .topic(name)
-                        .flatMap(topic -> keepTime(caller.image(), topic))
-                        .isPresent())
-                .toList();
+        var image = caller.image();
+        var kept = names.stream().filter(name -> keeps(image, name)).toList();
         if (own == null || kept.isEmpty()) return Promise.completed(Obstacle.NONE);
-        return shards.call(shards.all().getFirst(), caller, _ -> own.findObstacle(), () -> "the node is stopping")
-                .map(reason -> reason.isEmpty() ? Obstacle.NONE : new Obstacle(kept, reason));
+        return shards.call(
+                shards.all().getFirst(),
+                caller,
+                _ -> own.findObstacle(kept),
+                () -> new Obstacle(kept, "the node is stopping"));
+    }
+
+    /// Whether the store is meant to keep the records of a topic after their deletion.
+    public boolean keeps(ClusterImage image, String name) {
+        return image.topic(name).flatMap(topic -> keepTime(image, topic)).isPresent();
     }
 
     /// For how long at least the store keeps the records of a topic after its deletion; empty if it has none.

@@ -78,6 +78,8 @@ public final class DelayedRecordsOperation
         var request = question.query() instanceof DelayedQuery.Purge
                 ? deleteRecords(question.topic())
                 : listOffsets(question.topic());
+        if (question.query() instanceof DelayedQuery.Purge(boolean needsBackup) && needsBackup)
+            PrivateTag.IF_UNDOABLE.add(request);
         return add(out, request);
     }
 
@@ -106,7 +108,11 @@ public final class DelayedRecordsOperation
         var topicId = new Uuid(in.getLong(), in.getLong());
         int log = in.getInt();
         return request instanceof DeleteRecordsRequestData delete
-                ? new Question(only(delete.topics(), "topic").name(), topicId, log, new DelayedQuery.Purge())
+                ? new Question(
+                        only(delete.topics(), "topic").name(),
+                        topicId,
+                        log,
+                        new DelayedQuery.Purge(PrivateTag.IF_UNDOABLE.isIn(delete)))
                 : new Question(
                         only(((ListOffsetsRequestData) request).topics(), "topic")
                                 .name(),

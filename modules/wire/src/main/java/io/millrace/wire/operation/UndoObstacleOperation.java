@@ -23,7 +23,7 @@ public final class UndoObstacleOperation
     /// A question about more topics is refused.
     private static final int MAX_TOPICS = 100_000;
 
-    /// @param reason what is wrong with the store
+    /// @param reason what is wrong with the store, or with a partition
     public record Obstacle(List<String> topics, String reason) {
 
         public static final Obstacle NONE = new Obstacle(List.of(), "");

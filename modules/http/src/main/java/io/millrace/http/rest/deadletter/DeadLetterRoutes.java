@@ -128,10 +128,7 @@ public final class DeadLetterRoutes {
         var costs = wanted.isPreview()
                 ? CostSurvey.of(request.kafka(), purge.plan())
                 : DryRun.confirm(request, purge.plan(), Consent.NONE);
-        var plan = DryRun.acceptsNoUndo(request, costs)
-                ? purge.plan()
-                : purge.plan().ifUndoable();
-        if (!wanted.isPreview()) plan.runChecked(request.kafka());
+        if (!wanted.isPreview()) DryRun.runChecked(request, purge.plan(), costs);
         return RestResponse.json(
                         200,
                         out -> out.startObject()

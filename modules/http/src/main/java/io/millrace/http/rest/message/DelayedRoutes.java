@@ -75,8 +75,9 @@ public final class DelayedRoutes {
             TopicMetadata.require(request.kafka(), topic);
             return DryRun.respond(request, Plan.of(step));
         }
-        DryRun.confirm(request, Plan.of(step), Consent.TO_CHANGE);
-        long purged = step.purge(request.kafka());
+        var costs = DryRun.confirm(request, Plan.of(step), Consent.TO_CHANGE);
+        long purged = DryRun.delete(
+                request, costs, acceptsNoUndo -> (acceptsNoUndo ? step : step.ifUndoable()).purge(request.kafka()));
         return RestResponse.json(
                 200,
                 out -> out.startObject()

@@ -1,5 +1,7 @@
 package io.millrace.http.rest.route;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.FieldNames;
 import io.millrace.client.cost.CostSurvey;
 import io.millrace.client.plan.Consent;
@@ -9,6 +11,7 @@ import io.millrace.client.plan.Plan;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The parameters `dry_run` and `allow_loss` of a route that runs a [Plan].
@@ -43,17 +46,43 @@ public final class DryRun {
             throws Problem, IOException, InterruptedException {
         if (request.flag("dry_run", false)) return respond(request, plan);
         var costs = confirm(request, plan, implied);
-        (acceptsNoUndo(request, costs) ? plan : plan.ifUndoable()).runChecked(request.kafka());
+        runChecked(request, plan, costs);
         var response = result.handle(request);
         boolean areNotable = costs.hasLoss() || costs.has(Cost.Kind.ORDER) || costs.has(Cost.Kind.WRITES);
         return areNotable ? response.with(costs) : response;
     }
 
-    /// Whether the request accepts that a deletion may be permanent, although the cluster has an object store.
+    /// A change that may delete records.
+    public interface Deletion<T> {
+
+        /// @param acceptsNoUndo whether it may be permanent, although the cluster has an object store
+        T run(boolean acceptsNoUndo) throws IOException, InterruptedException;
+    }
+
+    /// Runs a plan after [#confirm]; see [#delete].
+    public static void runChecked(RestRequest request, Plan plan, Costs confirmed)
+            throws Problem, IOException, InterruptedException {
+        delete(request, confirmed, acceptsNoUndo -> {
+            (acceptsNoUndo ? plan : plan.ifUndoable()).runChecked(request.kafka());
+            return plan;
+        });
+    }
+
+    /// Runs a deletion after [#confirm], and returns its result.
     ///
-    /// @param confirmed the costs to which it has consented
-    public static boolean acceptsNoUndo(RestRequest request, Costs confirmed) {
-        return confirmed.has(Cost.Kind.UNDO) || "true".equals(request.query().get(ALLOW_LOSS));
+    /// @param confirmed the costs to which the request has consented
+    /// @throws Problem 409 with the consent that it needs, if the cluster finds only now that there is no undo
+    public static <T> T delete(RestRequest request, Costs confirmed, Deletion<T> deletion)
+            throws Problem, IOException, InterruptedException {
+        var consent = parse(request.query().getOrDefault(ALLOW_LOSS, "false"));
+        try {
+            // a consent to a missing undo is for any topic and reason
+            return deletion.run(consent.covers(Costs.of(Cost.ofMissingUndo("", ""))));
+        } catch (ClientException e) {
+            if (!(e.failure() instanceof Failure.NotUndoable refusal)) throw e;
+            var costs = Stream.concat(Stream.of(refusal.cost()), confirmed.all().stream());
+            throw Problem.of(refusal).withCosts(new Costs(costs.toList()), consent);
+        }
     }
 
     /// Checks a plan that the route runs itself, and returns its costs.

@@ -60,11 +60,17 @@ public final class Problem extends Exception {
 
     /// A change would lose more than the request consents to: status 409, with the costs.
     static Problem withoutConsent(Costs costs, Consent given) {
-        var problem = of(
-                409,
-                "loss needs consent",
-                new Costs(given.missing(costs)).refusal(),
-                "if the loss is meant, repeat the request with ?allow_loss=true");
+        return of(
+                        409,
+                        "loss needs consent",
+                        new Costs(given.missing(costs)).refusal(),
+                        "if the loss is meant, repeat the request with ?allow_loss=true")
+                .withCosts(costs, given);
+    }
+
+    /// The same, with the costs, and with the consent that adds them to the given consent.
+    Problem withCosts(Costs costs, Consent given) {
+        var problem = new Problem(status, title, Objects.requireNonNull(getMessage()), remedy, code);
         problem.extensions = Map.of(
                 "costs",
                 costs.toJson(FieldNames.SNAKE_CASE),

@@ -58,26 +58,36 @@ public final class TopicChangeRoutes {
 
     /// `DELETE topics/{topic}`.
     public static RestResponse delete(RestRequest request) throws Problem, IOException, InterruptedException {
+        var deletion = request.flag("erase_only", false) ? erasure(request) : deletion(request);
+        if (request.flag("dry_run", false)) return DryRun.respond(request, deletion.plan());
+        var costs = DryRun.confirm(request, deletion.plan(), Consent.TO_CHANGE);
+        var result = DryRun.delete(request, costs, acceptsNoUndo -> deletion.run(request.kafka(), acceptsNoUndo));
+        var response = RestResponse.ofTree(200, result.toJson(FieldNames.SNAKE_CASE));
+        return costs.hasLoss() ? response.with(costs) : response;
+    }
+
+    private static TopicDeletion erasure(RestRequest request) throws Problem, IOException, InterruptedException {
+        if (request.flag("erase", false) || request.query().containsKey("topic_id"))
+            throw Problem.invalid(
+                    "erase_only deletes no topic, so it does not go with erase or topic_id", "leave one of them out");
+        return TopicDeletion.ofDeleted(request.kafka(), List.of(request.parameter("topic")), false);
+    }
+
+    private static TopicDeletion deletion(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
         var name = request.parameter("topic");
-        boolean isDryRun = request.flag("dry_run", false);
         boolean erases = request.flag("erase", false);
         boolean isOnlyInStore = erases
                 && TopicMetadata.find(kafka, name, false).errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()
                 && EraseTopics.wasDeleted(kafka, name);
-        if (isDryRun && !isOnlyInStore) TopicMetadata.require(kafka, name);
+        if (request.flag("dry_run", false) && !isOnlyInStore) TopicMetadata.require(kafka, name);
         var step = DeleteTopics.find(kafka, isOnlyInStore ? List.of() : List.of(name));
         var wantedId = request.query().get("topic_id");
         if (wantedId != null && !String.valueOf(step.ids().get(name)).equals(wantedId))
             throw new ClientException(new Failure.Conflict(
                     "topic %s does not have the id %s; nothing was deleted".formatted(name, wantedId),
                     "it may have been created again: look at it before you delete it"));
-        var deletion = TopicDeletion.of(step, ViewDefinition.all(kafka), erases ? List.of(name) : List.of());
-        if (isDryRun) return DryRun.respond(request, deletion.plan());
-        var costs = DryRun.confirm(request, deletion.plan(), Consent.TO_CHANGE);
-        var keptUntil = deletion.run(kafka, DryRun.acceptsNoUndo(request, costs), _ -> {});
-        var response = RestResponse.ofTree(200, deletion.toJson(FieldNames.SNAKE_CASE, keptUntil));
-        return costs.hasLoss() ? response.with(costs) : response;
+        return TopicDeletion.of(step, ViewDefinition.all(kafka), erases ? List.of(name) : List.of());
     }
 
     /// `DELETE topics/{topic}/messages`: the plan of `topic delete-records --before latest`.
