@@ -418,6 +418,17 @@ class SplitGateTest {
     }
 
     @Test
+    void aGroupThatIsRestartedAmidItsBacklogKeepsItsWait() {
+        growEarlier();
+        for (int parent : PARENTS) commit(parent, 2);
+        reading = new ParentReading(OffsetLookups.NONE, ClientReport.NEVER, 0);
+        assertEquals(PARENTS, runJob(1));
+        for (int parent : PARENTS) commit(parent, 4);
+
+        assertEquals(PARENTS, runJob(1));
+    }
+
+    @Test
     void aJobThatStopsItsParentsBeforeTheSplitGetsTheChildrenInTheEnd() {
         growEarlier();
         classics.add(new ClassicConsumer(false, null, TOPIC));

@@ -5,6 +5,7 @@ import io.millrace.coordinator.group.state.GroupTask;
 import io.millrace.coordinator.group.state.SplitCommand;
 import io.millrace.coordinator.group.state.SplitCommand.ProbedParent;
 import io.millrace.coordinator.group.state.SplitProgress.Activity;
+import io.millrace.coordinator.group.state.SplitProgress.Fetched;
 import io.millrace.coordinator.group.state.SplitProgress.Wait;
 import io.millrace.coordinator.group.state.SplitRecord;
 import io.millrace.model.PartitionId;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Ends the waits that no commit will end: of a group that began at the end of a parent, and of a group that has
 /// read the parent but commits too little.
@@ -82,7 +84,7 @@ final class UncommittedReadRules {
     }
 
     /// @param earlier see [Activity#fetched]; of the earlier runs of the group
-    static void onProbed(SplitUpdate update, SplitCommand.ReadersProbed probed, Map<PartitionId, Long> earlier) {
+    static void onProbed(SplitUpdate update, SplitCommand.ReadersProbed probed, Map<PartitionId, Fetched> earlier) {
         var wait = update.progress().currentWait();
         long pauseMs = wait == null ? 0 : (long) CHECKS_PER_PROBE * wait.intervalMs(update.nowMs());
         update.add(new SplitRecord.ProbeScheduled(probed.group(), update.nowMs() + pauseMs));
@@ -131,9 +133,13 @@ final class UncommittedReadRules {
         for (var end : ends.entrySet()) backlog += Math.max(0, end.getValue() - committed(update, end.getKey()));
         boolean isAtWork = backlog != before.backlog() || parents.stream().allMatch(parent -> isBusy(update, parent));
         activeMs = isAtWork ? update.nowMs() : Math.max(activeMs, behindMs);
-        var fetched = new LinkedHashMap<PartitionId, Long>();
-        for (var parent : parents)
-            if (hasFetchedAll(parent)) fetched.put(parent.id(), parent.split().offset());
+        var fetched = new LinkedHashMap<PartitionId, Fetched>();
+        for (var parent : parents) {
+            if (!hasFetchedAll(parent)) continue;
+            var first = before.fetched().get(parent.id());
+            long committed = first == null ? committed(update, parent.id()) : first.committed();
+            fetched.put(parent.id(), new Fetched(parent.split().offset(), committed));
+        }
         return new Activity(activeMs, ends, backlog, before.hasTimedOut(), fetched);
     }
 
@@ -149,7 +155,7 @@ final class UncommittedReadRules {
             SplitUpdate update,
             Map<ProbedParent, ClusterView.Topic> parents,
             Activity activity,
-            Map<PartitionId, Long> earlier) {
+            Map<PartitionId, Fetched> earlier) {
         long idleMs = update.nowMs() - activity.activeMs();
         boolean isAmidBacklog = activity.ends().entrySet().stream().anyMatch(end -> {
             long committed = committed(update, end.getKey());
@@ -161,13 +167,10 @@ final class UncommittedReadRules {
             if (isBusy(update, parent)) return;
             boolean isStalled = !parent.isAtLastRecord()
                     && (!hasFetchedAll(parent) || isAmidBacklog || committed(update, parent.id()) > 0);
-            boolean isReturning = hasFetchedAll(parent)
-                    && split.offset() <= earlier.getOrDefault(parent.id(), -1L)
+            boolean isReturning = isReturning(update, parent, earlier.get(parent.id()))
                     && update.members(topic).size() == 1;
-            long timeoutMs = isReturning
-                    ? RETURNING_TIMEOUT_MS
-                    : Math.max(timeoutMs(isStalled, activity), raisedMaxPollMs(update, topic));
-            if (idleMs < timeoutMs) return;
+            long timeoutMs = isReturning ? RETURNING_TIMEOUT_MS : timeoutMs(isStalled, activity);
+            if (idleMs < Math.max(timeoutMs, raisedMaxPollMs(update, topic))) return;
             update.assume(topic, split.parent(), split.offset());
             var children = released.computeIfAbsent(topic.name(), _ -> new TreeSet<>());
             for (int child = split.parent() + split.from(); child < split.to(); child += split.from())
@@ -181,6 +184,15 @@ final class UncommittedReadRules {
             else update.add(new SplitRecord.TimedOut(group, topic, List.copyOf(children)));
         });
         return !released.isEmpty();
+    }
+
+    /// Whether an earlier run had fetched this parent up to the split, and the group has committed nothing in it
+    /// since. A group that has committed something was only restarted amid its backlog.
+    private static boolean isReturning(SplitUpdate update, ProbedParent parent, @Nullable Fetched earlier) {
+        return earlier != null
+                && hasFetchedAll(parent)
+                && parent.split().offset() <= earlier.splitOffset()
+                && committed(update, parent.id()) == earlier.committed();
     }
 
     private static boolean isBusy(SplitUpdate update, ProbedParent parent) {

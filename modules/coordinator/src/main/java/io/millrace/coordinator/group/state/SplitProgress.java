@@ -61,16 +61,20 @@ public final class SplitProgress {
     /// @param ends     where that backlog ends: records that came later may keep a group busy for ever
     /// @param backlog  the number of offsets between its commits and these ends
     /// @param hasTimedOut whether a part of this wait has ended without a commit
-    /// @param fetched  by parent, the offset of a split that it has fetched past without a commit
+    /// @param fetched  the parents that it has fetched up to a split without committing that
     public record Activity(
             long activeMs,
             Map<PartitionId, Long> ends,
             long backlog,
             boolean hasTimedOut,
-            Map<PartitionId, Long> fetched) {
+            Map<PartitionId, Fetched> fetched) {
 
         static final Activity NONE = new Activity(0, Map.of(), 0, false, Map.of());
     }
+
+    /// @param splitOffset the group has fetched past it
+    /// @param committed   its offset in that parent when it had first done so; 0 without a commit
+    public record Fetched(long splitOffset, long committed) {}
 
     private final Map<PartitionId, Scan> scans = new HashMap<>();
     private final Map<PartitionId, Long> assumed = new HashMap<>();
