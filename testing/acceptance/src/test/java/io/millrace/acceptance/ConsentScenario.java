@@ -52,7 +52,7 @@ class ConsentScenario {
 
     @BeforeAll
     static void start() {
-        broker = BrokerProcess.start(Map.of());
+        broker = BrokerProcess.start(Map.of("auto.create.topics.enable", "true"));
         api = HttpApi.of(broker);
         browser = Browser.open();
     }
@@ -174,6 +174,41 @@ class ConsentScenario {
         Await.until("the deletion", () -> !trial.state().equals(trial.before));
     }
 
+    @Test
+    void aNewQueueDoesNotReorderTheKeysOfOtherReaders() {
+        var trial = new Trial(named("create a queue whose jobs have expired"));
+        assertEquals(1, TestTopics.readAll(broker, trial.topic + ".q").size());
+
+        var said = trial.run("queue create @.q --partitions 4").exits(0).err();
+
+        assertTrue(said.contains("add partitions with: millrace topic alter"), said);
+        assertEquals(1, trial.send(200, "GET topics/@.q").at("/num_partitions").asInt());
+    }
+
+    @Test
+    void theConsoleAsksBeforeANewQueueLetsJobsExpire() {
+        var trial = new Trial(named("create a queue whose jobs have expired"));
+        trial.open(new LossyChange.Dialog("/queues", "Create a queue", Map.of("name", "@.q", "ttl", "60000")));
+
+        browser.click("dialog [type=submit]");
+
+        browser.awaitText("dialog + dialog", "will expire");
+        assertEquals(trial.before, trial.state());
+        browser.clickText("Create anyway");
+        Await.until("the queue", () -> !trial.state().equals(trial.before));
+    }
+
+    @Test
+    void countingRecordsMakesNobodyAReaderOfThem() {
+        var trial = new Trial(named("create a queue whose jobs have expired"));
+        assertTrue(trial.run("topic delete @.q --dry-run").exits(0).err().contains(": 1 of 1 record "));
+
+        trial.run("queue create @.q").exits(0);
+
+        var consumers = trial.send(200, "GET topics/@.q").at("/config/retention.consumers");
+        assertEquals(trial.topic + ".q", consumers.asText(), "the queue has the topic to itself");
+    }
+
     private static LossyChange named(String name) {
         return LossyChange.ALL.stream()
                 .filter(change -> change.name().equals(name))
@@ -208,7 +243,7 @@ class ConsentScenario {
 
         private void writeFirst() {
             try (var producer = broker.producer(Map.of())) {
-                var _ = producer.send(new ProducerRecord<>(topic + ".q", "job"));
+                var _ = producer.send(new ProducerRecord<>(topic + ".q", 0, 1_000L, "key", "an old job"));
             }
         }
 
@@ -269,12 +304,11 @@ class ConsentScenario {
         void open(LossyChange.Dialog dialog) {
             browser.open(URI.create("about:blank"));
             browser.open(broker.httpUri("/#" + dialog.page().replace("@", topic)));
-            // some buttons do nothing until the page has its figures
-            Await.until("the dialog", () -> {
-                if (dialog.button().startsWith("[")) browser.click(dialog.button());
-                else browser.clickText(dialog.button());
-                return browser.run("return !!document.querySelector('dialog')").asBoolean();
-            });
+            // some buttons are hidden, or do nothing, until the page has its figures
+            Await.until("the dialog", () -> browser.run("""
+                    [...document.querySelectorAll('main button')]
+                      .find(each => each.checkVisibility() && (each.ariaLabel ?? each.innerText) === arguments[0])?.click();
+                    return !!document.querySelector('dialog')""", dialog.button()).asBoolean());
             dialog.values().forEach((name, value) -> browser.run("""
                     const field = document.querySelector(`dialog [name=${arguments[0]}]`);
                     field.value = arguments[1];

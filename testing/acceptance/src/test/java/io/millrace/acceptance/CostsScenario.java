@@ -264,19 +264,6 @@ class CostsScenario {
     }
 
     @Test
-    void aNewQueueDoesNotReorderTheKeysOfOtherReaders() {
-        try (var producer = broker.producer(Map.of())) {
-            var _ = producer.send(new ProducerRecord<>(topic + ".q", "k", "v"));
-        }
-        commit("@.other", "@.q", 0);
-
-        var said = costs("queue create @.q --partitions 4");
-
-        assertTrue(said.contains("add partitions with: millrace topic alter"), said);
-        assertEquals(1, api.get("topics/" + topic + ".q").at("/num_partitions").asInt());
-    }
-
-    @Test
     void delayedRecordsMayHaveKeys() {
         costs("config set --topic @ delivery.delay=on");
         send(201, "POST", "topics/@/messages", "{'key': 'k', 'value': 1, 'headers': {'deliver-after': '1d'}}");

@@ -25,7 +25,7 @@ record LossyChange(
         @Nullable Dialog dialog) {
 
     /// @param page   the address after the `#`
-    /// @param button its text, or a selector that begins with `[`
+    /// @param button its label
     /// @param values by the name of the field
     record Dialog(String page, String button, Map<String, String> values) {}
 
@@ -129,7 +129,7 @@ record LossyChange(
                         "topic alter @ -c %s=%s".formatted(name, value))
                 .request("PATCH topics/@ {'config': {'%s': '%s'}}".formatted(name, value))
                 .file("{topics: [{name: @, config: {%s: '%s'}}]}".formatted(name, value))
-                .dialog(SETTINGS, "[aria-label='Change %s']".formatted(name), Map.of("value", value));
+                .dialog(SETTINGS, "Change " + name, Map.of("value", value));
     }
 
     private LossyChange after(String... steps) {

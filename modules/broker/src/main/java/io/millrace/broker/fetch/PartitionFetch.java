@@ -276,14 +276,14 @@ final class PartitionFetch {
         var partition = owner.partitionIfOpen(topicId, position.key().partition());
         if (partition == null) return Optional.empty();
         isDue = false;
-        owner.markFetched(topicId);
+        if (!isScan) owner.markFetched(topicId);
         if (view != null) view.start();
         return Optional.of(read(partition, options, 0));
     }
 
     /// Reads the partition, and waits up to `waitNs` while it is being opened. Must be called on the owner's loop.
     Promise<Boolean> readWhenOpen(ReadOptions options, long waitNs) {
-        owner.markFetched(topicId);
+        if (!isScan) owner.markFetched(topicId);
         if (view != null) view.start();
         var replica = owner.replica(topicId, position.key().partition());
         if (replica instanceof Partition partition) return read(partition, options, 0);

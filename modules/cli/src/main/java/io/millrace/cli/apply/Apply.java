@@ -113,7 +113,7 @@ public final class Apply extends AdminCommand {
                     ? "Apply this, with its losses?"
                     : "Apply this, with %s of --prune? Deleted records are lost permanently."
                             .formatted(CountFormat.format(deletions.size(), "step"));
-            // --prune also deletes users and permissions, so it always asks
+            // --prune also deletes users and permissions, so it is confirmed even without a loss
             if (deletions.isEmpty()) confirmation.requireConsent(context(), question, costs, changes::costs);
             else confirmation.requireConfirmation(context(), question, costs, changes::costs);
             confirmation.requireUnchanged(

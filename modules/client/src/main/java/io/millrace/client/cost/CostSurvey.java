@@ -156,7 +156,7 @@ public final class CostSurvey {
         Predicate<String> isMeasured = topic -> measured.contains(topic) || measured.contains(topics.source(topic));
         groups.countJobs(kafka, isMeasured);
         groups.scan(kafka, isMeasured);
-        var losses = new RecordLosses(topics, groups, deletedOffsets.keySet(), costs);
+        var losses = new RecordLosses(topics, groups, deletedOffsets.keySet(), newQueues, costs);
         for (var each : cutoffs.entrySet())
             losses.addCutoff(each.getKey(), each.getValue(), System.currentTimeMillis());
         for (var topic : deletedTopics) if (!deletedTopics.contains(topics.source(topic))) losses.addDeletedView(topic);

@@ -45,17 +45,25 @@ final class RecordLosses {
     private final SurveyedTopics topics;
     private final SurveyedGroups groups;
     private final Set<String> leaving;
+    private final Set<String> newQueues;
     private final List<Cost> costs;
 
     /// By the topic that has the records.
     private final Map<String, List<Reader>> readers = new HashMap<>();
 
-    /// @param leaving the groups whose offsets the plan deletes
-    /// @param costs   gets the losses
-    RecordLosses(SurveyedTopics topics, SurveyedGroups groups, Set<String> leaving, List<Cost> costs) {
+    /// @param leaving   the groups whose offsets the plan deletes
+    /// @param newQueues the queues that it creates
+    /// @param costs     gets the losses
+    RecordLosses(
+            SurveyedTopics topics,
+            SurveyedGroups groups,
+            Set<String> leaving,
+            Set<String> newQueues,
+            List<Cost> costs) {
         this.topics = topics;
         this.groups = groups;
         this.leaving = leaving;
+        this.newQueues = newQueues;
         this.costs = costs;
         for (var group : groups.byName().values())
             for (var topic : groups.topicsOf(group.group()))
@@ -75,8 +83,20 @@ final class RecordLosses {
             for (var reader : readersOf(topic))
                 if (!isExpiry || reader.group.isShared())
                     addUnread(reader, unread(reader, topic, firstKept), qualifier(reader.topic, cutoff), cutoff.fate());
+            if (isExpiry && newQueues.contains(topic)) addJobsOfNewQueue(topic, lost, cutoff);
             if (!groups.isComplete()) addUnknownGroups();
         }
+    }
+
+    /// A new queue begins with all records of its topic, unless its workers have begun already.
+    private void addJobsOfNewQueue(String queue, Tally expired, Cutoff cutoff) {
+        if (groups.topicsOf(queue).contains(queue)) return;
+        var number = expired.describe(qualifier(queue, cutoff), "unfinished job");
+        costs.add(new Cost(
+                Kind.UNFINISHED_JOBS,
+                "queue " + queue,
+                "%s in %s %s".formatted(number, queue, cutoff.fate()),
+                expired.total()));
     }
 
     /// The function returns null where the offset is unknown.

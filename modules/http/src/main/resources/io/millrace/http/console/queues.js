@@ -7,6 +7,7 @@ import {count, duration} from './format.js';
 import {openDialog, field, select, numberInput, checkbox, nameField} from './dialog.js';
 import {Rates, rateColumns, trendColumn} from './metrics.js';
 import {note} from './note.js';
+import {withConsent} from './plan.js';
 
 /// The states of messages, by their fields.
 export const STATES = {ready: 'Ready', in_flight: 'In flight', retrying: 'Retrying', delayed: 'Delayed', dead: 'Dead'};
@@ -89,10 +90,10 @@ function createQueue() {
     ],
     submit: async values => {
       const given = (text, factor = 1) => text === '' ? null : Math.round(Number(text) * factor);
-      const {warnings = []} = await send('POST', 'queues', {body: {
+      const {warnings = []} = await withConsent('Create', loss => send('POST', 'queues', {query: {allow_loss: loss}, body: {
         name: values.name, retries: given(values.retries), backoff_ms: given(values.backoff, 1000), order: values.order,
         ttl_ms: given(values.ttl), num_partitions: given(values.partitions), priority: 'priority' in values,
-      }});
+      }}));
       [`Created ${values.name}`, ...warnings].forEach(note);
       location.hash = queueLink(values.name);
     },
