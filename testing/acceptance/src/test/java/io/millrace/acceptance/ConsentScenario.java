@@ -233,6 +233,9 @@ class ConsentScenario {
             for (var step : change.setUp())
                 if (step.startsWith("POST ")) assertEquals(2, send(step).status() / 100, step);
                 else if (step.equals(LossyChange.FIRST_USE)) writeFirst();
+                else if (step.equals(LossyChange.DEAD_LETTERS))
+                    Await.until(
+                            step, () -> send(200, "GET queues/@.q").at("/dead").asInt() == 2);
                 else run(step).exits(0);
             this.before = state();
         }

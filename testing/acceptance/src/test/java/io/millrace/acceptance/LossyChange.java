@@ -32,6 +32,9 @@ record LossyChange(
     /// A step of the set-up: a producer creates the topic `@.q` by writing to it.
     static final String FIRST_USE = "first use";
 
+    /// A step of the set-up: waits until the queue `@.q` has two dead letters.
+    static final String DEAD_LETTERS = "dead letters";
+
     private static final String SETTINGS = "/topics/@/settings";
     private static final String OFFSET = "consumer-groups/@.g/offsets /offsets/0/offset";
     private static final List<String> QUEUE = List.of(
@@ -108,7 +111,10 @@ record LossyChange(
                     .file("{queues: [{name: @.q, keep-dead: 10m}]}")
                     .dialog("/queues/@.q", "Change the settings", Map.of("keep_dead_ms", "10m")),
             of("purge dead letters", "2 of 2 dead letters", "topics/dlq.@.q /partitions/0/earliest_offset")
-                    .after(QUEUE)
+                    .after(
+                            "queue create @.q --ttl 1ms",
+                            "POST topics/@.q/messages {'value': 1} {'value': 2}",
+                            DEAD_LETTERS)
                     .by("dlq purge dlq.@.q")
                     .request("POST dlq/dlq.@.q/purge {}")
                     .dialog("/queues/@.q/dead", "Purge dead letters", Map.of("which", "all")),
