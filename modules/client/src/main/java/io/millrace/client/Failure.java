@@ -1,6 +1,5 @@
 package io.millrace.client;
 
-import io.millrace.client.plan.Cost;
 import io.millrace.model.access.MissingRight;
 import java.util.List;
 import java.util.Optional;
@@ -153,11 +152,6 @@ public sealed interface Failure {
     ///
     /// @param outcome what was deleted and what was not, such as `topic orders was not deleted`
     record NotUndoable(String topic, String outcome, String reason) implements Failure {
-
-        /// What the user has to accept so that the deletion goes on.
-        public Cost cost() {
-            return Cost.ofMissingUndo(topic, reason);
-        }
 
         @Override
         public String detail() {

@@ -46,7 +46,7 @@ public enum PrivateTag {
     DELAYED_RECORDS(20_000),
     OFFSET_LOOKUPS(20_150),
     DELETED_ON_REQUEST(20_096),
-    RETENTION_PREVIEW(20_220),
+    RETENTION_PREVIEW(20_230),
 
     /// Asks each replica, also a follower, for the nanoseconds since a consumer last got records from it: an i64.
     UNREAD_TIME(20_131),

@@ -46,7 +46,7 @@ final class LinkFailover extends NamedLinkCommand {
                 note("warning: %s was not being copied, so its records may be missing".formatted(topic));
             var question = "Fail over %s? What is not copied yet stays missing. Lag: %s."
                     .formatted(LinkText.size(mirrors), LinkText.lag(mirrors));
-            var costs = new LinkCosts(links).ofFailover(name, topics.patterns());
+            var costs = LinkCosts.ofFailover(link, topics.patterns());
             confirmation.requireConsent(context(), question, costs, () -> costs);
             link = links.statusAfter(new LinkRequest.Failover(name, topics.patterns()));
         }

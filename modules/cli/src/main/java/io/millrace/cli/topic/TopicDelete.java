@@ -13,6 +13,7 @@ import io.millrace.client.Failure;
 import io.millrace.client.FieldNames;
 import io.millrace.client.activity.ClientList;
 import io.millrace.client.activity.NodeSurvey;
+import io.millrace.client.plan.Cost;
 import io.millrace.client.plan.Costs;
 import io.millrace.client.topic.DeleteTopics;
 import io.millrace.client.topic.EraseTopics;
@@ -112,7 +113,7 @@ final class TopicDelete extends AdminCommand {
         } catch (ClientException e) {
             if (!(e.failure() instanceof Failure.NotUndoable refusal)
                     || !context().canPrompt()) throw e;
-            var costs = Costs.of(refusal.cost());
+            var costs = Costs.of(Cost.ofMissingUndo(refusal.topic(), refusal.reason()));
             costs.lines().forEach(this::note);
             confirmation.requireConsent(context(), LossConfirmation.ACCEPT_LOSS, costs, () -> costs);
             return runWithNotes(deletion);

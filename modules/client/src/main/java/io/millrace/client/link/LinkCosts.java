@@ -38,15 +38,18 @@ public record LinkCosts(LinkRequests links) {
         return find(name, null);
     }
 
-    /// What the source has got since it last answered is unknown.
+    /// See [#ofFailover(LinkStatus, NamePatterns)].
     public Costs ofFailover(String name, NamePatterns topics) throws IOException, InterruptedException {
-        LinkStatus link;
         try {
-            link = links.describe(name);
+            return ofFailover(links.describe(name), topics);
         } catch (ClientException e) {
             if (e.isMissingRight()) return Costs.of(); // the failover is refused too, and audited
             throw e;
         }
+    }
+
+    /// What the source has got since it last answered is unknown.
+    public static Costs ofFailover(LinkStatus link, NamePatterns topics) {
         if (link.mirrors().stream().noneMatch(mirror -> !mirror.state().isDetached() && topics.matches(mirror.topic())))
             return Costs.of();
         var lag = link.lag();

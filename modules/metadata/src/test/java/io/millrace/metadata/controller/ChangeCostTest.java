@@ -260,7 +260,10 @@ class ChangeCostTest {
         return List.of(
                 decided("change a remote log", new UpdateRemoteLogs(1, List.of(upload))),
                 decided("advance the clock", new AdvanceStoreClock(new StoreClock(1, 0, 0))),
-                decided("advance the clock from an image", new AdvanceStoreClockFrom(0, 0, new StoreClock(1, 0, 0))),
+                new Row("advance the clock from an image", image -> {
+                    var command = new AdvanceStoreClockFrom(image.properties().forkId(), 0, new StoreClock(1, 0, 0));
+                    return CONTROLLER.decide(image, command, 0).records();
+                }),
                 applied(new TopicFollowed(PLAIN)),
                 applied(new BackupAwaited(PLAIN, true)),
                 applied(new RestoringSet(true)),

@@ -166,7 +166,7 @@ public final class ClusterFlush {
 
     /// After [#run]: the partitions of which the backup names objects that the store lacks.
     Set<PartitionId> missing() {
-        return Set.copyOf(missing);
+        return new LinkedHashSet<>(missing);
     }
 
     /// While producers go on, uploads reach only a cut that was taken before them. If this backup fails, the last

@@ -80,7 +80,8 @@ public final class DryRun {
             return deletion.run(consent.covers(Costs.of(Cost.ofMissingUndo("", ""))));
         } catch (ClientException e) {
             if (!(e.failure() instanceof Failure.NotUndoable refusal)) throw e;
-            var costs = Stream.concat(Stream.of(refusal.cost()), confirmed.all().stream());
+            var costs = Stream.concat(
+                    Stream.of(Cost.ofMissingUndo(refusal.topic(), refusal.reason())), confirmed.all().stream());
             throw Problem.of(refusal).withCosts(new Costs(costs.toList()), consent);
         }
     }
