@@ -245,6 +245,24 @@ public final class PartitionTiers extends ReplicaTiers {
                         local().segmentAt(retained).offsets().end()));
     }
 
+    /// The end of the closed segments, or an upper bound for that of the objects, which reach beyond a size limit.
+    /// The last of them goes as soon as newer records alone have that size. 0 if there are none.
+    public long endOfExcess(long retentionBytes) {
+        long retained = local().firstRetainedOffset(-1, retentionBytes, partition.highWatermark());
+        var segment = local().segmentAt(retained);
+        long end = segment.isClosed() && local().bytesFrom(retained) > retentionBytes
+                ? segment.offsets().end()
+                : 0;
+        var objects = remote().objects();
+        if (objects == null) return end;
+        long objectsEnd = objects.offsets().end();
+        boolean isAboveLimit =
+                objects.bytes() + local().bytesFrom(Math.max(objectsEnd, log.startOffset())) > retentionBytes;
+        return isAboveLimit
+                ? Math.max(end, Math.min(objectsEnd, segment.offsets().end()))
+                : end;
+    }
+
     /// The store has a copy of the local records before this offset.
     private long endOfUploaded() {
         var reader = replication.remoteReader();

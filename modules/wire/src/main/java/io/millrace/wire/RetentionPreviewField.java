@@ -4,26 +4,33 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 
-/// Asks for the earliest offset that a partition would have with another retention: two i64.
+/// Asks for the earliest offset that a partition would have with another retention: two i64, and a
+/// boolean.
 ///
 /// The field is in a partition of a ListOffsets request for the earliest offset. A node that has understood it
 /// marks the partition of the response with the empty field.
 ///
-/// @param ms    as `retention.ms`; -1 for no limit
-/// @param bytes as `retention.bytes`; -1 for no limit
-public record RetentionPreviewField(long ms, long bytes) {
-    private static final int BYTES = 2 * Long.BYTES;
+/// @param ms          as `retention.ms`; -1 for no limit
+/// @param bytes       as `retention.bytes`; -1 for no limit
+/// @param afterWrites whether further writes have pushed out what is now only partly beyond `bytes`
+public record RetentionPreviewField(long ms, long bytes, boolean afterWrites) {
+    private static final int BYTES = 2 * Long.BYTES + 1;
 
     /// Adds the field, and returns `partition`.
     public ListOffsetsPartition addTo(ListOffsetsPartition partition) {
         return PrivateTag.RETENTION_PREVIEW.add(
-                ByteBuffer.allocate(BYTES).putLong(ms).putLong(bytes).array(), partition);
+                ByteBuffer.allocate(BYTES)
+                        .putLong(ms)
+                        .putLong(bytes)
+                        .put((byte) (afterWrites ? 1 : 0))
+                        .array(),
+                partition);
     }
 
     /// Empty if the field is missing.
     public static Optional<RetentionPreviewField> read(ListOffsetsPartition partition) {
         return PrivateTag.RETENTION_PREVIEW
                 .find(partition, BYTES)
-                .map(field -> new RetentionPreviewField(field.getLong(), field.getLong()));
+                .map(field -> new RetentionPreviewField(field.getLong(), field.getLong(), field.get() != 0));
     }
 }

@@ -217,6 +217,8 @@ class CostsScenario {
             send(201, "POST", "topics/@/messages", "{'value': '%s'}".formatted("x".repeat(1000)));
 
         assertCosts("config set --topic @ retention.bytes=1500B", ": 10 of 12 records", "8 unread records");
+        assertCosts("config set --topic @ retention.bytes=1500B", "with the next writes, 1 present record");
+        assertCosts("config set --topic @ retention.bytes=2200B", "with the next writes, 10 present records");
     }
 
     @Test

@@ -207,6 +207,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
             RequestContext context, Partition partition, int index, RetentionPreviewField retention) {
         long storeTimeMs = context.image().remoteLogs().clock().nowMs();
         long start = partition.tiers().startOffsetWith(retention.ms(), retention.bytes(), storeTimeMs);
+        if (retention.afterWrites()) start = Math.max(start, partition.tiers().endOfExcess(retention.bytes()));
         return PrivateTag.RETENTION_PREVIEW.add(emptyResponse(index).setOffset(start));
     }
 

@@ -11,6 +11,7 @@ import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.FieldNames;
+import io.millrace.client.KafkaSession;
 import io.millrace.client.activity.ClientList;
 import io.millrace.client.activity.NodeSurvey;
 import io.millrace.client.plan.Cost;
@@ -138,8 +139,8 @@ final class TopicDelete extends AdminCommand {
                   to erase them now:    millrace topic delete %1$s --erase-only""".formatted(name, until.truncatedTo(ChronoUnit.SECONDS))));
     }
 
-    /// A producer asks for its topic again and again, and that creates it. Other commands are left out: they have
-    /// the identity of this command, so they seem connected also after they have ended.
+    /// A producer asks for its topic again and again, and that creates it. Commands and HTTP are left out: they
+    /// share identities, so they seem connected also after they have ended.
     private void warnOfProducers(List<String> topics) throws Exception {
         if (topics.isEmpty()) return;
         List<ClientReport> clients;
@@ -153,7 +154,8 @@ final class TopicDelete extends AdminCommand {
             var producers = clients.stream()
                     .filter(client -> client.names().writes().contains(topic))
                     .map(ClientReport::identity)
-                    .filter(client -> !client.clientId().equals(ClientIdentity.COMMAND_LINE_ID))
+                    .filter(client -> !List.of(ClientIdentity.COMMAND_LINE_ID, KafkaSession.CLIENT_ID)
+                            .contains(client.clientId()))
                     .map(client -> client.clientId() + " at " + client.address())
                     .limit(MAX_NAMED_PRODUCERS)
                     .toList();

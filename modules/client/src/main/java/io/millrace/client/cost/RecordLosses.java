@@ -74,9 +74,13 @@ final class RecordLosses {
     /// Counts what a cutoff takes from each of these topics.
     void addCutoff(Cutoff cutoff, List<String> names, long nowMs) throws InterruptedException {
         var firstKept = firstKept(cutoff, names, nowMs);
+        var keptAfterWrites = cutoff instanceof Cutoff.BeyondSize(long bytes)
+                ? topics.startsWith(names, new RetentionPreviewField(-1, bytes, true))
+                : Map.<TopicPartition, Long>of();
         for (var topic : names) {
             var lost = count(topic, each -> countBetween(each, 0, firstKept.apply(each)));
             if (isEndangered(topic, cutoff)) addLaterRecords(topic, cutoff, firstKept);
+            else addExcess(topic, cutoff, firstKept, keptAfterWrites);
             if (lost.isZero()) continue;
             boolean isExpiry = cutoff instanceof Cutoff.Expired;
             if (!isExpiry) addRecords(topic, lost, cutoff);
@@ -107,9 +111,11 @@ final class RecordLosses {
                 .toList();
         return switch (cutoff) {
             case Cutoff.Before(var offset) -> each -> offset.applyAsLong(each.partition());
-            case Cutoff.OlderThan(long ageMs) -> topics.startsWith(names, new RetentionPreviewField(ageMs, -1))::get;
+            case Cutoff.OlderThan(long ageMs) ->
+                topics.startsWith(names, new RetentionPreviewField(ageMs, -1, false))::get;
             case Cutoff.Expired(long ageMs) -> topics.lookUp(partitions, Math.max(0, nowMs - ageMs))::get;
-            case Cutoff.BeyondSize(long bytes) -> topics.startsWith(names, new RetentionPreviewField(-1, bytes))::get;
+            case Cutoff.BeyondSize(long bytes) ->
+                topics.startsWith(names, new RetentionPreviewField(-1, bytes, false))::get;
             case Cutoff.Consumed(var awaited) -> each -> firstUnconsumed(each, awaited);
             case Cutoff.OnlyInStore _ -> topics.lookUp(partitions, OffsetLookup.EARLIEST_LOCAL)::get;
             case Cutoff.Compacted _ -> _ -> Effect.END;
@@ -162,6 +168,25 @@ final class RecordLosses {
                 "%s, and %s, %s".formatted(number, rule, cutoff.fate()),
                 left.total()));
         addSchemas(topic);
+    }
+
+    /// A segment that is only partly beyond a size limit stays now, but goes with the next writes.
+    private void addExcess(
+            String topic,
+            Cutoff cutoff,
+            Function<TopicPartition, @Nullable Long> firstKept,
+            Map<TopicPartition, Long> keptAfterWrites)
+            throws InterruptedException {
+        var excess = count(topic, each -> {
+            var first = firstKept.apply(each);
+            return first == null
+                    ? Long.valueOf(0)
+                    : countBetween(each, first, keptAfterWrites.getOrDefault(each, first));
+        });
+        if (excess.known() == 0) return;
+        var text = "with the next writes, %s, read or not, %s"
+                .formatted(excess.describe(qualifier(topic, cutoff), "present record"), cutoff.fate());
+        costs.add(new Cost(Kind.FUTURE_RECORDS, "topic " + topic, text, excess.total()));
     }
 
     private void addSchemas(String topic) {
