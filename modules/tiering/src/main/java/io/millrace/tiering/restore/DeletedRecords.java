@@ -30,6 +30,9 @@ final class DeletedRecords {
     private final long sinceMs;
     private final RestoreWarnings warnings;
 
+    /// Where the partitions that get records back had begun before, by their index.
+    private final Map<Integer, Long> formerStarts = new LinkedHashMap<>();
+
     DeletedRecords(StoreAccess access, long sinceMs, RestoreWarnings warnings) {
         this.access = access;
         this.sinceMs = sinceMs;
@@ -71,6 +74,8 @@ final class DeletedRecords {
                                         }
                                         if (objects.isEmpty()) return;
                                         extended.add(log);
+                                        formerStarts.put(
+                                                log.stored().partition().index(), before.startOffset());
                                         expiring.merge(TopicSettings.RETENTION_BYTES, before.bytes(), Math::max);
                                     });
                         })
@@ -140,6 +145,8 @@ final class DeletedRecords {
                 .map(GroupOffsets::group)
                 .toList();
         var consumers = part.source().values().get(TopicSettings.RETENTION_CONSUMERS);
+        var switchedOff = new MetadataRecord.ConfigSet(
+                ConfigResource.topic(part.topic().name()), TopicSettings.RETENTION_CONSUMERS.name(), "");
         var logs = part.logs();
         var changes = new ArrayList<MetadataRecord>();
         if (!names.isEmpty()) warnings.add("consumer groups keep their offsets: " + String.join(", ", names));
@@ -169,12 +176,31 @@ final class DeletedRecords {
                                         return;
                                     warnings.add("retention.consumers=%s is switched off. Set it again after that"
                                             .formatted(String.join(",", consumers)));
-                                    changes.add(new MetadataRecord.ConfigSet(
-                                            ConfigResource.topic(part.topic().name()),
-                                            TopicSettings.RETENTION_CONSUMERS.name(),
-                                            ""));
+                                    changes.add(switchedOff);
                                 })))
-                .map(_ -> new TopicPart(part.source().after(changes), part.plan(), part.groups()));
+                .map(_ -> {
+                    if (changes.isEmpty() && areAllConsumed(part, consumers)) {
+                        warnings.add(
+                                "retention.consumers=%s is switched off, so that the records stay. Correct it in your cluster file too"
+                                        .formatted(String.join(",", consumers)));
+                        changes.add(switchedOff);
+                    }
+                    return new TopicPart(part.source().after(changes), part.plan(), part.groups());
+                });
+    }
+
+    /// Whether `retention.consumers` would at once delete all the records again. A queue gets its jobs back.
+    private boolean areAllConsumed(TopicPart part, List<String> consumers) {
+        var awaited = part.readers().stream()
+                .filter(group -> consumers.contains(group.group()) || consumers.contains(TopicSettings.ALL_CONSUMERS))
+                .toList();
+        return !formerStarts.isEmpty()
+                && !awaited.isEmpty()
+                && awaited.stream().noneMatch(GroupOffsets::isShareGroup)
+                && awaited.stream()
+                        .flatMap(group -> group.offsets().stream())
+                        .allMatch(entry -> entry.offset()
+                                >= formerStarts.getOrDefault(entry.partition().index(), 0L));
     }
 
     /// The topic before each purge of its delayed records.
