@@ -100,6 +100,8 @@ class LinkScenario {
         guest.expect(403, "DELETE", "links/guarded", "");
         for (var action : List.of("pause", "resume", "forward", "check", "promote", "failover"))
             guest.expect(403, "POST", "links/guarded/" + action, "");
+        westApi.expect(409, "POST", "links/guarded/failover", "");
+        westApi.expect(409, "POST", "links/guarded/resume", json("{'repair': 'skip_gap'}"));
         assertEquals("copying", guest.get("links/guarded").at("/state").asText());
     }
 

@@ -38,16 +38,6 @@ public record LinkCosts(LinkRequests links) {
         return find(name, null);
     }
 
-    /// See [#ofFailover(LinkStatus, NamePatterns)].
-    public Costs ofFailover(String name, NamePatterns topics) throws IOException, InterruptedException {
-        try {
-            return ofFailover(links.describe(name), topics);
-        } catch (ClientException e) {
-            if (e.isMissingRight()) return Costs.of(); // the failover is refused too, and audited
-            throw e;
-        }
-    }
-
     /// What the source has got since it last answered is unknown.
     public static Costs ofFailover(LinkStatus link, NamePatterns topics) {
         if (link.mirrors().stream().noneMatch(mirror -> !mirror.state().isDetached() && topics.matches(mirror.topic())))

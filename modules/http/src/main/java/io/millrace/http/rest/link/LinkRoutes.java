@@ -7,14 +7,18 @@ import io.millrace.client.link.LinkDocuments;
 import io.millrace.client.link.LinkRequests;
 import io.millrace.client.plan.Consent;
 import io.millrace.client.plan.Costs;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.PermissionCheck;
 import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.http.rest.route.Route;
 import io.millrace.http.rest.route.RouteTable;
+import io.millrace.model.access.Operation;
 import io.millrace.model.link.LinkRequest;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -137,7 +141,8 @@ public final class LinkRoutes {
 
     private static RestResponse resume(RestRequest request) throws Problem, IOException, InterruptedException {
         var body = LinkBody.of(request, "topics", "repair");
-        DryRun.requireConsent(request, LinkCosts.ofRepair(name(request), body.repair), Consent.NONE);
+        var costs = LinkCosts.ofRepair(name(request), body.repair);
+        if (costs.hasLoss() && mayChangeLinks(request)) DryRun.requireConsent(request, costs, Consent.NONE);
         return status(200, request, new LinkRequest.Resume(name(request), body.draft.selectedTopics(), body.repair));
     }
 
@@ -156,8 +161,10 @@ public final class LinkRoutes {
 
     private static RestResponse failover(RestRequest request) throws Problem, IOException, InterruptedException {
         var body = LinkBody.of(request, "topics");
-        var costs = new LinkCosts(links(request)).ofFailover(name(request), body.draft.selectedTopics());
-        DryRun.requireConsent(request, costs, Consent.NONE);
+        if (mayChangeLinks(request)) {
+            var costs = LinkCosts.ofFailover(links(request).describe(name(request)), body.draft.selectedTopics());
+            DryRun.requireConsent(request, costs, Consent.NONE);
+        }
         return status(202, request, new LinkRequest.Failover(name(request), body.draft.selectedTopics()));
     }
 
@@ -193,6 +200,12 @@ public final class LinkRoutes {
             step.differences().forEach(out::value);
             out.endArray().endObject();
         });
+    }
+
+    /// Whoever may not is refused by the cluster, which audits that, and is not asked for consent first.
+    private static boolean mayChangeLinks(RestRequest request) throws IOException, InterruptedException {
+        return PermissionCheck.missing(request.kafka(), List.of(Permission.onCluster(Operation.ALTER)))
+                .isEmpty();
     }
 
     @FunctionalInterface
