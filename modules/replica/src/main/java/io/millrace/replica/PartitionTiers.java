@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// 3. A leader has the same records as the store, or its log begins where the store ends.
 public final class PartitionTiers extends ReplicaTiers {
 
+    /// A segment that is closed within this time counts as closed in a preview of retention.
+    private static final long SOON_MS = 3_600_000;
+
     /// Segments that have been uploaded go at once, because their space may be needed.
     private static final long MAX_FILE_DELETE_DELAY_MS = 1_000;
 
@@ -245,22 +248,22 @@ public final class PartitionTiers extends ReplicaTiers {
                         local().segmentAt(retained).offsets().end()));
     }
 
-    /// The end of the closed segments, or an upper bound for that of the objects, which reach beyond a size limit.
-    /// The last of them goes as soon as newer records alone have that size. 0 if there are none.
-    public long endOfExcess(long retentionBytes) {
+    /// The end of the segment that reaches beyond a size limit, if further writes would soon push it out; otherwise
+    /// 0. An active segment stays until it is closed. But objects are cut at every upload, so with a store the
+    /// result is an upper bound.
+    ///
+    /// @param rollsSoon whether a change of the settings closes the active segment
+    public long endOfExcess(long retentionBytes, boolean rollsSoon) {
         long retained = local().firstRetainedOffset(-1, retentionBytes, partition.highWatermark());
         var segment = local().segmentAt(retained);
-        long end = segment.isClosed() && local().bytesFrom(retained) > retentionBytes
-                ? segment.offsets().end()
-                : 0;
+        long bytes = local().bytesFrom(retained);
         var objects = remote().objects();
-        if (objects == null) return end;
-        long objectsEnd = objects.offsets().end();
-        boolean isAboveLimit =
-                objects.bytes() + local().bytesFrom(Math.max(objectsEnd, log.startOffset())) > retentionBytes;
-        return isAboveLimit
-                ? Math.max(end, Math.min(objectsEnd, segment.offsets().end()))
-                : end;
+        if (objects != null)
+            bytes = objects.bytes()
+                    + local().bytesFrom(Math.max(objects.offsets().end(), log.startOffset()));
+        boolean isCutSoon =
+                segment.isClosed() || isTiered() || rollsSoon || logConfig().segmentMs() < SOON_MS;
+        return isCutSoon && bytes > retentionBytes ? segment.offsets().end() : 0;
     }
 
     /// The store has a copy of the local records before this offset.

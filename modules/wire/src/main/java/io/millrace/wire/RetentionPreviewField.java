@@ -5,16 +5,25 @@ import java.util.Optional;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 
 /// Asks for the earliest offset that a partition would have with another retention: two i64, and a
-/// boolean.
+/// byte.
 ///
 /// The field is in a partition of a ListOffsets request for the earliest offset. A node that has understood it
 /// marks the partition of the response with the empty field.
 ///
-/// @param ms          as `retention.ms`; -1 for no limit
-/// @param bytes       as `retention.bytes`; -1 for no limit
-/// @param afterWrites whether further writes have pushed out what is now only partly beyond `bytes`
-public record RetentionPreviewField(long ms, long bytes, boolean afterWrites) {
+/// @param ms    as `retention.ms`; -1 for no limit
+/// @param bytes as `retention.bytes`; -1 for no limit
+@SuppressWarnings("EnumOrdinal") // the order of the constants is the format
+public record RetentionPreviewField(long ms, long bytes, When when) {
     private static final int BYTES = 2 * Long.BYTES + 1;
+
+    /// For which moment the offset is wanted. The ordinal is sent.
+    public enum When {
+        NOW,
+        /// When further writes have pushed out what is now only partly beyond `bytes`.
+        AFTER_WRITES,
+        /// The same, if the active segment is closed soon.
+        AFTER_ROLL
+    }
 
     /// Adds the field, and returns `partition`.
     public ListOffsetsPartition addTo(ListOffsetsPartition partition) {
@@ -22,7 +31,7 @@ public record RetentionPreviewField(long ms, long bytes, boolean afterWrites) {
                 ByteBuffer.allocate(BYTES)
                         .putLong(ms)
                         .putLong(bytes)
-                        .put((byte) (afterWrites ? 1 : 0))
+                        .put((byte) when.ordinal())
                         .array(),
                 partition);
     }
@@ -31,6 +40,9 @@ public record RetentionPreviewField(long ms, long bytes, boolean afterWrites) {
     public static Optional<RetentionPreviewField> read(ListOffsetsPartition partition) {
         return PrivateTag.RETENTION_PREVIEW
                 .find(partition, BYTES)
-                .map(field -> new RetentionPreviewField(field.getLong(), field.getLong(), field.get() != 0));
+                .map(field -> new RetentionPreviewField(
+                        field.getLong(),
+                        field.getLong(),
+                        When.values()[Math.clamp(field.get(), 0, When.values().length - 1)]));
     }
 }

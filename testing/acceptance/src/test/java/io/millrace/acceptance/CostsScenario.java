@@ -212,6 +212,8 @@ class CostsScenario {
 
     @Test
     void onlyTheSegmentsThatRetentionTakesAreCounted() {
+        assertCosts(
+                "config set --topic @ retention.bytes=100B segment.ms=1m", "with the next writes, 10 present records");
         costs("config set --topic @ segment.ms=1ms");
         for (int i = 0; i < 2; i++)
             send(201, "POST", "topics/@/messages", "{'value': '%s'}".formatted("x".repeat(1000)));
@@ -286,6 +288,15 @@ class CostsScenario {
         costs("config set --topic @ retention.consumers=@.g,@.q");
 
         assertCosts("queue delete @.q", "2 of 10 records will be deleted: consumed by @.g");
+    }
+
+    @Test
+    void theRecordsThatOnlyADeletedGroupHasKeptAreCounted() {
+        commit("@.g", "@", 0);
+        commit("@.ahead", "@", 6);
+        costs("config set --topic @ retention.consumers=*");
+
+        assertCosts("group delete @.g", "6 of 10 records will be deleted: consumed by *");
     }
 
     @Test

@@ -246,7 +246,8 @@ class QueueSafetyScenario {
 
     @Test
     void aTopicThatWasReadWithoutCommitsKeepsItsRecords(@TempDir Path directory) throws Exception {
-        write("stock", "a", "");
+        // without a key, whose order would keep the topic from growing
+        post(root, 201, "topics/stock/messages", "{'value': 'a'}");
         root.get("topics/stock/messages");
         var queue = "{'name': 'stock', 'ttl_ms': 3600000, 'num_partitions': 2}";
         var created = post(root, 201, "queues", queue);

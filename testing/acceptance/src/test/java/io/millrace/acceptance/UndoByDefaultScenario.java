@@ -72,6 +72,37 @@ class UndoByDefaultScenario {
     }
 
     @Test
+    void recordsThatWereDeletedAsConsumedStayAfterTheirRestore() {
+        fill("ledger");
+        var commit = "{\"topic\": \"ledger\", \"partitions\": [{\"partition\": 0, \"offset\": 1}]}";
+        api.expect(200, "POST", "consumer-groups/billing/offsets", commit);
+        run(0, "storage", "flush");
+        run(0, "config", "set", "retention.consumers=billing", "--topic", "ledger", "--allow-loss");
+        Await.until(
+                "the deletion",
+                () -> api.get("topics/ledger")
+                                .at("/partitions/0/earliest_offset")
+                                .asInt()
+                        == 1);
+
+        var restore = run(0, "topic", "restore", "ledger", "--deleted-since", "-20m");
+
+        assertTrue(
+                (restore.out() + restore.err()).contains("retention.consumers=billing is switched off"),
+                restore::toString);
+        assertEquals(
+                "", api.get("topics/ledger").at("/config/retention.consumers").asText());
+        assertEquals(VALUES, node.values("ledger"));
+    }
+
+    @Test
+    void aSizeLimitBelowThePresentSizeNeedsConsentBeforeTheFirstUpload() {
+        fill("sized");
+        var refusal = run(2, "config", "set", "retention.bytes=10B", "--topic", "sized");
+        assertTrue(refusal.err().contains("with the next writes, up to 2 present records"), refusal::err);
+    }
+
+    @Test
     void aDeletionSaysHowLongTheRecordsStayAndCanEraseThemAfterwards() {
         var objects = objectsOf(fill("salaries"));
         var deletion = run(0, "topic", "delete", "salaries", "--yes");

@@ -17,6 +17,7 @@ import io.millrace.request.TimeSearch;
 import io.millrace.wire.DeletedOnRequestField;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.RetentionPreviewField;
+import io.millrace.wire.RetentionPreviewField.When;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -207,7 +208,9 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
             RequestContext context, Partition partition, int index, RetentionPreviewField retention) {
         long storeTimeMs = context.image().remoteLogs().clock().nowMs();
         long start = partition.tiers().startOffsetWith(retention.ms(), retention.bytes(), storeTimeMs);
-        if (retention.afterWrites()) start = Math.max(start, partition.tiers().endOfExcess(retention.bytes()));
+        if (retention.when() != When.NOW)
+            start = Math.max(
+                    start, partition.tiers().endOfExcess(retention.bytes(), retention.when() == When.AFTER_ROLL));
         return PrivateTag.RETENTION_PREVIEW.add(emptyResponse(index).setOffset(start));
     }
 

@@ -135,6 +135,22 @@ public final class CostSurvey {
         if (!awaited.isEmpty() && !deletedTopics.contains(topic)) addCutoff(topic, new Cutoff.Consumed(awaited));
     }
 
+    /// A topic that waits for all its groups deletes what only a group without its offsets had kept.
+    private void addReleasedRecords() throws InterruptedException {
+        if (deletedOffsets.isEmpty()) return;
+        var released = new TreeSet<String>();
+        SurveyedGroups.read(kafka, deletedOffsets.keySet(), false)
+                .byName()
+                .forEach((group, offsets) -> offsets.committed().keySet().stream()
+                        .filter(deletedOffsets.getOrDefault(group, _ -> false))
+                        .forEach(partition -> released.add(partition.topic())));
+        topics.describe(released, List.of());
+        for (var topic : released) {
+            var awaited = topics.rules(topic).list(TopicSettings.RETENTION_CONSUMERS);
+            if (awaited.contains(TopicSettings.ALL_CONSUMERS)) addCutoff(topic, new Cutoff.Consumed(awaited));
+        }
+    }
+
     private Set<String> changed(ConfigResource.Type type) {
         return changes.stream()
                 .map(Effect.SettingsChanged::resource)
@@ -146,6 +162,7 @@ public final class CostSurvey {
     private void countRecords() throws InterruptedException {
         var named = new TreeSet<>(deletedOffsets.keySet());
         for (var move : moves) named.add(move.group());
+        addReleasedRecords();
         var measured = new TreeSet<>(deletedTopics);
         cutoffs.values().forEach(measured::addAll);
         var groups = SurveyedGroups.read(kafka, named, !measured.isEmpty());

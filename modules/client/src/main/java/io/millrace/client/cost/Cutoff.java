@@ -19,7 +19,8 @@ sealed interface Cutoff {
     /// The records stay in the topic, but share groups no longer get them.
     record Expired(long ageMs) implements Cutoff {}
 
-    record BeyondSize(long partitionBytes) implements Cutoff {}
+    /// @param rollsSoon whether the plan also changes when segments are closed
+    record BeyondSize(long partitionBytes, boolean rollsSoon) implements Cutoff {}
 
     /// @param groups as in `retention.consumers`
     record Consumed(Set<String> groups) implements Cutoff {}
@@ -35,7 +36,7 @@ sealed interface Cutoff {
             case Before _ -> "will be deleted";
             case OlderThan(long ageMs) -> "will be deleted: older than " + DurationText.formatShort(ageMs);
             case Expired(long ageMs) -> "will expire: older than " + DurationText.formatShort(ageMs);
-            case BeyondSize(long bytes) -> "will be deleted: a partition keeps " + ByteSizeText.format(bytes);
+            case BeyondSize(long bytes, var _) -> "will be deleted: a partition keeps " + ByteSizeText.format(bytes);
             case Consumed(var groups) -> "will be deleted: consumed by " + String.join(", ", groups);
             case OnlyInStore _ -> "will be deleted: only in the object store";
             case Compacted _ -> "will be deleted: only the last record of each key stays";

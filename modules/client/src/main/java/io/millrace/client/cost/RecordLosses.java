@@ -10,6 +10,7 @@ import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.EmptyRange;
 import io.millrace.wire.RetentionPreviewField;
+import io.millrace.wire.RetentionPreviewField.When;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -74,8 +75,9 @@ final class RecordLosses {
     /// Counts what a cutoff takes from each of these topics.
     void addCutoff(Cutoff cutoff, List<String> names, long nowMs) throws InterruptedException {
         var firstKept = firstKept(cutoff, names, nowMs);
-        var keptAfterWrites = cutoff instanceof Cutoff.BeyondSize(long bytes)
-                ? topics.startsWith(names, new RetentionPreviewField(-1, bytes, true))
+        var keptAfterWrites = cutoff instanceof Cutoff.BeyondSize(long bytes, boolean rollsSoon)
+                ? topics.startsWith(
+                        names, new RetentionPreviewField(-1, bytes, rollsSoon ? When.AFTER_ROLL : When.AFTER_WRITES))
                 : Map.<TopicPartition, Long>of();
         for (var topic : names) {
             var lost = count(topic, each -> countBetween(each, 0, firstKept.apply(each)));
@@ -112,10 +114,10 @@ final class RecordLosses {
         return switch (cutoff) {
             case Cutoff.Before(var offset) -> each -> offset.applyAsLong(each.partition());
             case Cutoff.OlderThan(long ageMs) ->
-                topics.startsWith(names, new RetentionPreviewField(ageMs, -1, false))::get;
+                topics.startsWith(names, new RetentionPreviewField(ageMs, -1, When.NOW))::get;
             case Cutoff.Expired(long ageMs) -> topics.lookUp(partitions, Math.max(0, nowMs - ageMs))::get;
-            case Cutoff.BeyondSize(long bytes) ->
-                topics.startsWith(names, new RetentionPreviewField(-1, bytes, false))::get;
+            case Cutoff.BeyondSize(long bytes, var _) ->
+                topics.startsWith(names, new RetentionPreviewField(-1, bytes, When.NOW))::get;
             case Cutoff.Consumed(var awaited) -> each -> firstUnconsumed(each, awaited);
             case Cutoff.OnlyInStore _ -> topics.lookUp(partitions, OffsetLookup.EARLIEST_LOCAL)::get;
             case Cutoff.Compacted _ -> _ -> Effect.END;
@@ -126,7 +128,7 @@ final class RecordLosses {
     private @Nullable Long firstUnconsumed(TopicPartition partition, Set<String> awaited) {
         var positions = new HashMap<String, Long>();
         for (var reader : readersOf(partition.topic()))
-            if (isAwaited(reader, awaited))
+            if (isAwaited(reader, awaited) && !leaving.contains(reader.group.group()))
                 positions.merge(reader.group.group(), consumedEnd(reader, partition), Math::min);
         if (positions.size() >= awaited.size()) return Collections.min(positions.values());
         return groups.isComplete() || groups.byName().keySet().containsAll(awaited) ? Long.valueOf(0) : null;
@@ -190,9 +192,9 @@ final class RecordLosses {
     }
 
     private void addSchemas(String topic) {
-        var text = "its schemas are in topic %s, and will be lost; records that use them can no longer be decoded";
-        if (topic.equals(TopicNameRules.SCHEMAS))
-            costs.add(new Cost(Kind.SCHEMAS, "schema registry", text.formatted(topic), null));
+        var text = "its schemas are in topic " + topic
+                + ", and will be lost; records that use them can no longer be decoded";
+        if (topic.equals(TopicNameRules.SCHEMAS)) costs.add(new Cost(Kind.SCHEMAS, "schema registry", text, null));
     }
 
     private void addRecords(String topic, Tally lost, Cutoff cutoff) {

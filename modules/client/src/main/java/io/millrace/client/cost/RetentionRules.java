@@ -39,7 +39,8 @@ record RetentionRules(Function<String, Optional<String>> values) {
     List<Cutoff> cutoffsSince(RetentionRules earlier) {
         var cutoffs = new ArrayList<Cutoff>();
         if (ageMs() < earlier.ageMs()) cutoffs.add(new Cutoff.OlderThan(ageMs()));
-        if (sizeBytes() < earlier.sizeBytes()) cutoffs.add(new Cutoff.BeyondSize(sizeBytes()));
+        if (sizeBytes() < earlier.sizeBytes())
+            cutoffs.add(new Cutoff.BeyondSize(sizeBytes(), changesSegments(earlier)));
         if (ttlMs() < earlier.ttlMs()) cutoffs.add(new Cutoff.Expired(ttlMs()));
         if (compactionLagMs() < earlier.compactionLagMs()) cutoffs.add(new Cutoff.Compacted());
         if (earlier.isTiered() && !isTiered()) cutoffs.add(new Cutoff.OnlyInStore());
@@ -63,6 +64,11 @@ record RetentionRules(Function<String, Optional<String>> values) {
 
     TopicPolicy policy() {
         return TopicPolicy.of(name -> values.apply(name).orElse(null));
+    }
+
+    private boolean changesSegments(RetentionRules earlier) {
+        return Stream.of(TopicSettings.SEGMENT_BYTES, TopicSettings.SEGMENT_MS)
+                .anyMatch(key -> limit(key) < earlier.limit(key));
     }
 
     boolean isTiered() {
