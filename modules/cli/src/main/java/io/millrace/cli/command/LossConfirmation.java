@@ -69,13 +69,13 @@ public final class LossConfirmation extends Confirmation {
     }
 
     private Consent byOptions() {
-        if (allowsLoss) return Consent.TO_ANY_LOSS;
-        return yes ? Consent.TO_CHANGE : Consent.NONE;
+        if (allowsLoss) return Consent.toAnyLoss();
+        return yes ? Consent.toChange() : Consent.none();
     }
 
     private void askUntilCovered(CommandContext context, String question, Costs first, Callable<Costs> current)
             throws Exception {
-        var consent = Consent.NONE;
+        var consent = Consent.none();
         var costs = first;
         while (true) {
             ask(context, question);

@@ -14,13 +14,19 @@ import java.util.stream.Collectors;
 public sealed interface Consent {
 
     /// Covers only a change without a loss.
-    Consent NONE = new ToShown(Map.of());
+    static Consent none() {
+        return new ToShown(Map.of());
+    }
 
     /// `--yes`, or a `DELETE`: the user wants the change, with what it deletes as a matter of course.
-    Consent TO_CHANGE = new ToChange();
+    static Consent toChange() {
+        return new ToChange();
+    }
 
     /// `--allow-loss`, or `allow_loss=true`.
-    Consent TO_ANY_LOSS = new ToAnyLoss();
+    static Consent toAnyLoss() {
+        return new ToAnyLoss();
+    }
 
     /// The losses among the costs that the user has not accepted.
     List<Cost> missing(Costs costs);
@@ -37,7 +43,7 @@ public sealed interface Consent {
         return new ToShown(sizes);
     }
 
-    /// See [#TO_ANY_LOSS].
+    /// See [#toAnyLoss].
     record ToAnyLoss() implements Consent {
 
         @Override
@@ -46,7 +52,7 @@ public sealed interface Consent {
         }
     }
 
-    /// See [#TO_CHANGE].
+    /// See [#toChange].
     record ToChange() implements Consent {
 
         @Override

@@ -18,7 +18,7 @@ class ConsentTest {
 
     @Test
     void aLossMayDoubleButNeitherAppearNorBecomeUnknown() {
-        var consent = Consent.NONE.plus(Costs.of(records("a", 100L)));
+        var consent = Consent.none().plus(Costs.of(records("a", 100L)));
 
         assertTrue(consent.covers(Costs.of(records("a", 200L))));
         assertFalse(consent.covers(Costs.of(records("a", 201L))));
@@ -28,16 +28,19 @@ class ConsentTest {
 
     @Test
     void anAcceptedLossOfUnknownSizeMayHaveAnySize() {
-        assertTrue(Consent.NONE.plus(Costs.of(records("a", null))).covers(Costs.of(records("a", 1L << 60))));
+        assertTrue(Consent.none().plus(Costs.of(records("a", null))).covers(Costs.of(records("a", 1L << 60))));
     }
 
     @Test
     void wantingTheChangeIsNoConsentToWhatItDoesNotImply() {
         for (var kind : Kind.values()) {
             var costs = Costs.of(new Cost(kind, "topic a", "text", 1L));
-            assertEquals(!costs.hasLoss(), Consent.NONE.covers(costs), kind::name);
-            assertEquals(kind != Kind.UNDO && kind != Kind.UNCOPIED, Consent.TO_CHANGE.covers(costs), kind::name);
-            assertTrue(Consent.TO_ANY_LOSS.covers(costs));
+            assertEquals(!costs.hasLoss(), Consent.none().covers(costs), kind::name);
+            assertEquals(
+                    kind != Kind.UNDO && kind != Kind.UNCOPIED,
+                    Consent.toChange().covers(costs),
+                    kind::name);
+            assertTrue(Consent.toAnyLoss().covers(costs));
         }
     }
 
@@ -45,7 +48,7 @@ class ConsentTest {
     void aConsentSurvivesItsText() {
         for (var costs :
                 List.of(Costs.of(), Costs.of(records("a.b~", 7L), new Cost(Kind.UNDO, "store", "down", null)))) {
-            var consent = Consent.NONE.plus(costs);
+            var consent = Consent.none().plus(costs);
             assertEquals(Optional.of(consent), Consent.ToShown.parse(consent.toText()));
         }
         for (var text : List.of("", "yes", "records.-1", "records.1~", "records.99999999999999999999"))

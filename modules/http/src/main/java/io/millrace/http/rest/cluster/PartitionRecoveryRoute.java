@@ -70,7 +70,7 @@ public final class PartitionRecoveryRoute {
                         .toList()
                 : named.stream().flatMap(each -> state(image, each).stream()).toList();
         if (request.query().get(DryRun.ALLOW_LOSS) != null || !states.stream().allMatch(PartitionState::hasLeader)) {
-            DryRun.confirm(request, Plan.of(step), Consent.NONE);
+            DryRun.confirm(request, Plan.of(step), Consent.none());
             return step.recover(kafka);
         }
         Plan.of(step).check(kafka, false);

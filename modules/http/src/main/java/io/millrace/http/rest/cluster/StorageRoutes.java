@@ -43,7 +43,7 @@ public final class StorageRoutes {
             return new StorageQuery.Discard("", isDryRun, includesMissing);
         });
         var discard = Discard.plan(request.kafka(), query.includesMissing(), _ -> {});
-        if (!query.isDryRun()) DryRun.requireConsent(request, discard.costs(), Consent.NONE);
+        if (!query.isDryRun()) DryRun.requireConsent(request, discard.costs(), Consent.none());
         var total = query.isDryRun() ? discard.planned() : discard.run(_ -> {});
         return RestResponse.ofTree(200, DOCUMENTS.discarded(total, query.isDryRun()));
     }

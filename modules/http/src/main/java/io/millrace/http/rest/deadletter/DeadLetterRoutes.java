@@ -127,7 +127,7 @@ public final class DeadLetterRoutes {
         var purge = scan.purge(wanted.isRedrivenOnly(), wanted.beforeMs());
         var costs = wanted.isPreview()
                 ? CostSurvey.of(request.kafka(), purge.plan())
-                : DryRun.confirm(request, purge.plan(), Consent.NONE);
+                : DryRun.confirm(request, purge.plan(), Consent.none());
         if (!wanted.isPreview()) DryRun.runChecked(request, purge.plan(), costs);
         return RestResponse.json(
                         200,

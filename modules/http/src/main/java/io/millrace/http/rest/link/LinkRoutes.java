@@ -142,7 +142,7 @@ public final class LinkRoutes {
     private static RestResponse resume(RestRequest request) throws Problem, IOException, InterruptedException {
         var body = LinkBody.of(request, "topics", "repair");
         var costs = LinkCosts.ofRepair(name(request), body.repair);
-        if (costs.hasLoss() && mayChangeLinks(request)) DryRun.requireConsent(request, costs, Consent.NONE);
+        if (costs.hasLoss() && mayChangeLinks(request)) DryRun.requireConsent(request, costs, Consent.none());
         return status(200, request, new LinkRequest.Resume(name(request), body.draft.selectedTopics(), body.repair));
     }
 
@@ -163,7 +163,7 @@ public final class LinkRoutes {
         var body = LinkBody.of(request, "topics");
         if (mayChangeLinks(request)) {
             var costs = LinkCosts.ofFailover(links(request).describe(name(request)), body.draft.selectedTopics());
-            DryRun.requireConsent(request, costs, Consent.NONE);
+            DryRun.requireConsent(request, costs, Consent.none());
         }
         return status(202, request, new LinkRequest.Failover(name(request), body.draft.selectedTopics()));
     }
@@ -218,7 +218,7 @@ public final class LinkRoutes {
     private static void requireConsent(RestRequest request, Losses losses)
             throws Problem, IOException, InterruptedException {
         if (request.option(DryRun.ALLOW_LOSS).filter("true"::equals).isEmpty())
-            DryRun.requireConsent(request, losses.find(new LinkCosts(links(request))), Consent.TO_CHANGE);
+            DryRun.requireConsent(request, losses.find(new LinkCosts(links(request))), Consent.toChange());
     }
 
     private static RestResponse status(int status, RestRequest request, LinkRequest wanted)

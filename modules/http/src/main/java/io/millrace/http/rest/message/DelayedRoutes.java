@@ -75,7 +75,7 @@ public final class DelayedRoutes {
             TopicMetadata.require(request.kafka(), topic);
             return DryRun.respond(request, Plan.of(step));
         }
-        var costs = DryRun.confirm(request, Plan.of(step), Consent.TO_CHANGE);
+        var costs = DryRun.confirm(request, Plan.of(step), Consent.toChange());
         long purged = DryRun.delete(
                 request, costs, acceptsNoUndo -> (acceptsNoUndo ? step : step.ifUndoable()).purge(request.kafka()));
         return RestResponse.json(

@@ -46,7 +46,7 @@ public final class QueueRoutes {
         var wanted = QueueBodies.parseNew(request.body().array());
         var plan = QueueCreation.plan(request.kafka(), wanted);
         if (request.flag("dry_run", false)) return DryRun.respond(request, plan);
-        DryRun.requireConsent(request, CostSurvey.of(request.kafka(), plan), Consent.NONE);
+        DryRun.requireConsent(request, CostSurvey.of(request.kafka(), plan), Consent.none());
         var result = QueueCreation.create(request.kafka(), wanted);
         return described(request, wanted.name(), result.isNew() ? 201 : 200, result.warnings())
                 .with("Location", RouteTable.PATH + "queues/" + wanted.name());

@@ -33,13 +33,13 @@ public final class DryRun {
     /// @throws Problem 409 if the request does not consent to a loss
     public static RestResponse run(RestRequest request, Plan plan, Route result)
             throws Problem, IOException, InterruptedException {
-        return run(request, plan, Consent.NONE, result);
+        return run(request, plan, Consent.none(), result);
     }
 
     /// The same for a request that names what it takes away, such as a `DELETE`, and so is its own consent.
     public static RestResponse runConfirmed(RestRequest request, Plan plan, Route result)
             throws Problem, IOException, InterruptedException {
-        return run(request, plan, Consent.TO_CHANGE, result);
+        return run(request, plan, Consent.toChange(), result);
     }
 
     private static RestResponse run(RestRequest request, Plan plan, Consent implied, Route result)
@@ -110,8 +110,8 @@ public final class DryRun {
 
     private static Consent parse(String text) throws Problem {
         return switch (text) {
-            case "true" -> Consent.TO_ANY_LOSS;
-            case "false" -> Consent.NONE;
+            case "true" -> Consent.toAnyLoss();
+            case "false" -> Consent.none();
             default ->
                 Consent.ToShown.parse(text)
                         .orElseThrow(() -> Problem.invalid(
@@ -128,7 +128,7 @@ public final class DryRun {
     /// The fields of that response.
     public static Map<String, @Nullable Object> toJson(Plan plan, Costs costs) {
         var fields = plan.toJson(FieldNames.SNAKE_CASE, costs);
-        fields.put("consent", Consent.NONE.plus(costs).toText());
+        fields.put("consent", Consent.none().plus(costs).toText());
         return fields;
     }
 }

@@ -107,7 +107,7 @@ public record RestResponse(
                 .formatted(
                         fields.substring(0, fields.lastIndexOf('}')),
                         Json.toJson(costs.toJson(FieldNames.SNAKE_CASE)),
-                        Consent.NONE.plus(costs).toText());
+                        Consent.none().plus(costs).toText());
         return new RestResponse(
                 status, contentType, headers, ByteBuffer.wrap(json.getBytes(StandardCharsets.UTF_8)), streamed);
     }

@@ -60,7 +60,7 @@ public final class TopicChangeRoutes {
     public static RestResponse delete(RestRequest request) throws Problem, IOException, InterruptedException {
         var deletion = request.flag("erase_only", false) ? erasure(request) : deletion(request);
         if (request.flag("dry_run", false)) return DryRun.respond(request, deletion.plan());
-        var costs = DryRun.confirm(request, deletion.plan(), Consent.TO_CHANGE);
+        var costs = DryRun.confirm(request, deletion.plan(), Consent.toChange());
         var result = DryRun.delete(request, costs, acceptsNoUndo -> deletion.run(request.kafka(), acceptsNoUndo));
         var response = RestResponse.ofTree(200, result.toJson(FieldNames.SNAKE_CASE));
         return costs.hasLoss() ? response.with(costs) : response;
