@@ -87,7 +87,7 @@ record LossyChange(
                     .dialog("/groups/@.g", "Delete offsets", Map.of()),
             of("skip records", "8 unread records", OFFSET)
                     .request("POST consumer-groups/@.g/offsets/reset {'topic': '@', 'to': 'latest'}")
-                    .dialog("/groups/@.g", "Reset offsets", Map.of("to", "latest")),
+                    .dialog("/groups/@.g", "Reset offsets", Map.of("topic", "@", "to", "latest")),
             of("delete a queue", "3 of 3 records", "queues/@.q /name")
                     .after(QUEUE)
                     .by("queue delete @.q")
