@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.access.Operation;
+import io.millrace.model.activity.ClientIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Optional;
@@ -12,6 +13,12 @@ public interface KafkaSession extends RequestSender {
 
     /// The client id of all requests.
     String CLIENT_ID = "http";
+
+    /// Whether a client is the command line or the REST API. All runs of each share a client id, so they seem
+    /// connected also after they have ended.
+    static boolean isOwnClient(ClientIdentity client) {
+        return client.clientId().equals(CLIENT_ID) || client.clientId().equals(ClientIdentity.COMMAND_LINE_ID);
+    }
 
     /// The id of this node.
     @Override

@@ -21,7 +21,6 @@ import io.millrace.client.topic.EraseTopics;
 import io.millrace.client.topic.TopicDeletion;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
-import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
 import java.io.IOException;
@@ -154,8 +153,7 @@ final class TopicDelete extends AdminCommand {
             var producers = clients.stream()
                     .filter(client -> client.names().writes().contains(topic))
                     .map(ClientReport::identity)
-                    .filter(client -> !List.of(ClientIdentity.COMMAND_LINE_ID, KafkaSession.CLIENT_ID)
-                            .contains(client.clientId()))
+                    .filter(client -> !KafkaSession.isOwnClient(client))
                     .map(client -> client.clientId() + " at " + client.address())
                     .limit(MAX_NAMED_PRODUCERS)
                     .toList();

@@ -47,7 +47,7 @@ final class ActiveClients {
         if (!hasLoss)
             byObject(clients, ClientReport.Names::writes, deleted).forEach((topic, users) -> {
                 var text = "it is empty, but an unknown number of records may arrive before the deletion";
-                if (users.stream().anyMatch(ActiveClients::isApplication))
+                if (users.stream().anyMatch(user -> !KafkaSession.isOwnClient(user)))
                     costs.add(new Cost(Kind.RECORDS, "topic " + topic, text, null));
             });
         if (hasLoss && list.filter(found -> found.gaps().isEmpty()).isEmpty())
@@ -71,11 +71,6 @@ final class ActiveClients {
                 subject,
                 use + listed(clients.stream().map(ActiveClients::name).toList()),
                 (long) clients.size());
-    }
-
-    /// Millrace's own clients share their identities, so they seem connected also after they have ended.
-    static boolean isApplication(ClientIdentity client) {
-        return !List.of(KafkaSession.CLIENT_ID, ClientIdentity.COMMAND_LINE_ID).contains(client.clientId());
     }
 
     static String name(ClientIdentity client) {

@@ -2,6 +2,7 @@ package io.millrace.client.cost;
 
 import static io.millrace.client.LimitedSender.ifAnswered;
 
+import io.millrace.client.KafkaSession;
 import io.millrace.client.RequestSender;
 import io.millrace.client.activity.ClientList;
 import io.millrace.client.activity.NodeSurvey;
@@ -109,7 +110,7 @@ final class OrderLimits {
                         .map(ClientReport::identity)
                         .filter(client -> !members.contains(List.of(client.clientId(), client.address())))
                         // Millrace's own readers begin with the parents
-                        .filter(ActiveClients::isApplication)
+                        .filter(client -> !KafkaSession.isOwnClient(client))
                         .map(ActiveClients::name));
         var throttled = clients.clients().stream()
                 .filter(client -> client.names().writes().contains(read) && client.throttling() != null)

@@ -130,9 +130,7 @@ public record KeyWriters(TopicKeys keys, List<KeyReport> reports, boolean isComp
 
     private static String fix(ClientIdentity client, Partitioner wanted) {
         var library = client.software().isEmpty() ? client.clientId() : client.software();
-        if (isRelayed(client)
-                || List.of(KafkaSession.CLIENT_ID, ClientIdentity.COMMAND_LINE_ID)
-                        .contains(client.clientId()))
+        if (isRelayed(client) || KafkaSession.isOwnClient(client))
             return "Name no partition, and start a running command again: Millrace follows the topic's partitioner=%s."
                     .formatted(wanted.label());
         if (library.contains("rdkafka") || library.startsWith("confluent-kafka"))
