@@ -1,6 +1,7 @@
 package io.millrace.model;
 
-/// Whoever waits for the outcome of a request. Work that has waited asks before it changes anything. Thread-safe.
+/// The client that waits for the response to a request. Before a delayed request changes anything, its handler
+/// checks that this client has not gone. Thread-safe.
 @FunctionalInterface
 public interface Requester {
 

@@ -39,6 +39,7 @@ class FrozenNodeScenario {
                 var request = "DELETE %s HTTP/1.1\r\nHost: %s\r\n\r\n".formatted(uri.getPath(), uri.getHost());
                 browser.getOutputStream().write(request.getBytes(US_ASCII));
                 waiting.send(ApiKeys.DELETE_TOPICS, 3, deletion(awaited));
+                // the length of the freeze is the input of this test, and a stopped process has no condition to await
                 Thread.sleep(FREEZE);
             }
             node.signal("CONT");

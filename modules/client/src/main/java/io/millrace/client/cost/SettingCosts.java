@@ -113,7 +113,7 @@ record SettingCosts(RequestSender kafka, SurveyedTopics topics, List<Cost> costs
         }
     }
 
-    /// Whoever may describe the cluster gets the replicas of all topics.
+    /// DescribeLogDirs needs only the permission to describe the cluster, and lists the replicas of all topics.
     private boolean areAllTopics(List<String> names) throws InterruptedException {
         return ifAnswered(() -> ReplicaSizes.of(kafka))
                 .filter(sizes -> sizes.isComplete() && Set.copyOf(names).containsAll(sizes.topicsWithRecords()))

@@ -202,7 +202,7 @@ public final class LinkRoutes {
         });
     }
 
-    /// Whoever may not is refused by the cluster, which audits that, and is not asked for consent first.
+    /// A user without this permission is not asked for consent: the cluster refuses the request, and audits that.
     private static boolean mayChangeLinks(RestRequest request) throws IOException, InterruptedException {
         return PermissionCheck.missing(request.kafka(), List.of(Permission.onCluster(Operation.ALTER)))
                 .isEmpty();
