@@ -140,8 +140,8 @@ public final class KafkaFrameHandler implements FrameHandler {
             var message = parseBody(request, context, budget);
             var recorded = table.clients().onRequest(context, message, requestBytes, startNs);
             var dispatch = row.dispatch(message);
-            var audited = AuditLog.subjectOf(context, request.api(), message, dispatch::auditedNames);
-            var refusal = audited.isChange() ? auditLog.refusal() : "";
+            var audited = AuditLog.subjectOf(context, request.api(), message, dispatch::change);
+            var refusal = audited.kind() == AuditLog.Kind.CHANGE ? auditLog.refusal() : "";
             if (!refusal.isEmpty()) {
                 var refused = Promise.completed(context.errorResponse(Errors.POLICY_VIOLATION, refusal));
                 return toFrame(context, request, refused, startNs, recorded);

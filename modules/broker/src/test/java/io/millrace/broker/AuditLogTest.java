@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -152,10 +153,32 @@ class AuditLogTest {
     void commitsOfApplicationsAndPollsOfAJobAreNotLogged() throws IOException {
         fixture.close();
         begin(new AccessRules(Set.of(), false));
-        send(ApiKeys.OFFSET_COMMIT, 9, new OffsetCommitRequestData().setGroupId("billing"));
+        send(ApiKeys.OFFSET_COMMIT, 9, commit(7).setMemberId("a").setGenerationIdOrMemberEpoch(1));
         for (int i = 0; i < 2; i++)
             send(ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, StorageOperation.STORAGE.request(new StorageQuery.Flush(7)));
-        assertEquals(List.of("[\"storage flush\",\"storage job 7\"]"), namesInLines());
+        assertEquals(List.of("[\"all topics\",\"storage job 7\"]"), namesInLines());
+    }
+
+    /// The client has no rights, so every attempt fails, and the next one could be the first to take effect.
+    @Test
+    void everyRefusedResetIsLoggedWhateverItsClientId() throws IOException {
+        fixture.close();
+        begin(new AccessRules(Set.of(), false));
+        var connection = new TestConnection(fixture.loops.getFirst());
+        for (int i = 0; i < 2; i++) {
+            var _ = frameHandler.onFrame(connection, TestFrame.of(ApiKeys.OFFSET_COMMIT, 9, commit(7)));
+            fixture.runLoops();
+        }
+
+        assertEquals(Collections.nCopies(2, "[\"group billing\",\"topic orders\"]"), namesInLines());
+    }
+
+    private static OffsetCommitRequestData commit(long offset) {
+        var partition = new OffsetCommitRequestData.OffsetCommitRequestPartition().setCommittedOffset(offset);
+        var topic = new OffsetCommitRequestData.OffsetCommitRequestTopic().setName("orders");
+        return new OffsetCommitRequestData()
+                .setGroupId("billing")
+                .setTopics(List.of(topic.setPartitions(List.of(partition))));
     }
 
     @Test

@@ -102,7 +102,7 @@ import org.apache.kafka.common.utils.Utils;
 /// @param answer      a possible answer to the question
 /// @param permissions exactly what a client needs, including what the check of the carrier demands
 /// @param isForNodes  whether no client may ask, not even a super user. Then the permissions are the carrier's
-/// @param audited     the names in the audit log; empty if the request changes nothing
+/// @param audited     the action in the audit log, and then the names; empty if the request changes nothing
 record OperationSample<Q, A>(
         PrivateOperation<Q, A, ?, ?> operation,
         Q question,
@@ -182,22 +182,31 @@ record OperationSample<Q, A>(
                         new StorageQuery.Flush(7),
                         new StorageAnswer.Flushed(true, 1, 2, 3, List.of("a"), List.of("b")),
                         ALTER_CLUSTER,
-                        "storage flush",
+                        "FlushStorage",
+                        "all topics",
                         "storage job 7"),
                 forClients(
                         STORAGE,
                         new StorageQuery.Upload(List.of(new StorageQuery.Upload.Target(PARTITION, 5)), 6),
                         new StorageAnswer.Uploading(List.of()),
                         ALTER_CLUSTER,
-                        "storage upload"),
+                        "UploadPartitions",
+                        "topic " + ID),
                 forClients(
                         STORAGE,
                         new StorageQuery.Discard("a", false, true),
                         discarded,
                         ALTER_CLUSTER,
-                        "storage discard a"),
+                        "DiscardStoredRecords",
+                        "topic a"),
                 forClients(STORAGE, new StorageQuery.Discard("a", true, false), discarded, ALTER_CLUSTER),
-                forClients(STORAGE, new StorageQuery.Erase(TOPIC, false), discarded, erasure, "topic erase " + TOPIC),
+                forClients(
+                        STORAGE,
+                        new StorageQuery.Erase(TOPIC, false),
+                        discarded,
+                        erasure,
+                        "EraseTopic",
+                        "topic " + TOPIC),
                 forClients(STORAGE, new StorageQuery.Erase(TOPIC, true), discarded, erasure),
                 forClients(UNDO_OBSTACLE, List.of(TOPIC, "b"), new Obstacle(List.of(TOPIC), "it is down"), NOTHING),
                 forClients(
@@ -209,7 +218,8 @@ record OperationSample<Q, A>(
                                 onCluster(Operation.ALTER),
                                 onTopic(Operation.READ),
                                 new Needed(Operation.CREATE, ResourceType.TOPIC, "b")),
-                        "topic restore " + TOPIC,
+                        "RestoreTopic",
+                        "topic " + TOPIC,
                         "topic b",
                         "storage job 8"));
     }
@@ -224,25 +234,37 @@ record OperationSample<Q, A>(
         var checked = new LinkAnswer.Checked(List.of(new Difference(Difference.Kind.USER, "ben", "missing", "add")));
         return List.of(
                 forClients(LINK, new LinkRequest.Describe("a"), statuses, DESCRIBE_CLUSTER),
-                link(new LinkRequest.Create("a", spec, config, false), plan, "link create a"),
+                link(new LinkRequest.Create("a", spec, config, false), plan, "CreateLink", "link a"),
                 link(new LinkRequest.Create("a", spec, config, true), plan),
-                link(new LinkRequest.Alter("a", spec, config), statuses, "link alter a"),
-                link(new LinkRequest.Pause("a"), statuses, "link pause a"),
+                link(new LinkRequest.Alter("a", spec, config), statuses, "AlterLink", "link a"),
+                link(new LinkRequest.Pause("a"), statuses, "PauseLink", "link a"),
                 link(
                         new LinkRequest.Resume("a", topics, LinkRequest.Repair.SKIP_GAP),
                         statuses,
-                        "link resume a",
+                        "ResumeLink",
+                        "link a",
+                        "topics t* except tx",
                         "repair SKIP_GAP"),
-                link(new LinkRequest.Delete("a"), new LinkAnswer.Done(), "link delete a"),
-                link(new LinkRequest.Forward("a", true), statuses, "link forward a"),
-                link(new LinkRequest.Forward("a", false), statuses, "link forward a --off"),
-                link(new LinkRequest.Promote("a", topics, 1_000), statuses, "link promote a"),
-                link(new LinkRequest.Failover("a", topics), statuses, "link failover a"),
-                link(new LinkRequest.Reverse("a", "west:9092", config, topics, false), plan, "link reverse a"),
+                link(new LinkRequest.Delete("a"), new LinkAnswer.Done(), "DeleteLink", "link a"),
+                link(new LinkRequest.Forward("a", true), statuses, "StartLinkForwarding", "link a"),
+                link(new LinkRequest.Forward("a", false), statuses, "StopLinkForwarding", "link a"),
+                link(
+                        new LinkRequest.Promote("a", topics, 1_000),
+                        statuses,
+                        "PromoteLink",
+                        "link a",
+                        "topics t* except tx"),
+                link(new LinkRequest.Failover("a", topics), statuses, "FailOverLink", "link a", "topics t* except tx"),
+                link(
+                        new LinkRequest.Reverse("a", "west:9092", config, topics, false),
+                        plan,
+                        "ReverseLink",
+                        "link a",
+                        "topics t* except tx"),
                 link(new LinkRequest.Reverse("a", "west:9092", config, topics, true), plan),
                 link(new LinkRequest.Verify("a", TOPIC, 1, 2), new LinkAnswer.Verified(1, 2, 3, 4, List.of("b"))),
                 link(new LinkRequest.Check("a", spec, config), checked),
-                link(new LinkRequest.Unfence(topics, false), plan, "link unfence t*"),
+                link(new LinkRequest.Unfence(topics, false), plan, "UnfenceTopics", "topics t* except tx"),
                 link(new LinkRequest.Unfence(topics, true), plan),
                 link(
                         new LinkRequest.FindUncopied("a", topics),
@@ -263,7 +285,8 @@ record OperationSample<Q, A>(
                         new LinkQuery.SetExports(exports),
                         replicas,
                         ALTER_CLUSTER,
-                        "fence on topic id " + ID),
+                        "FenceTopics",
+                        "topic " + ID),
                 forNodes(LINK_QUERY, new LinkQuery.OfReplicas(1, List.of(ID)), replicas, DESCRIBE_CLUSTER),
                 forNodes(
                         LINK_QUERY,
@@ -285,7 +308,8 @@ record OperationSample<Q, A>(
                         new OwnerChangeOperation.Changes(release, false),
                         new Done(),
                         configureTopic,
-                        "owner of topic " + TOPIC));
+                        "AlterOwners",
+                        "topic " + TOPIC));
     }
 
     private static List<OperationSample<?, ?>> activity() {
@@ -312,8 +336,20 @@ record OperationSample<Q, A>(
                         delayed(ALL_LOGS, new DelayedQuery.Page(new DelayedPosition(1, 2, 3), 10)),
                         new DelayedAnswer.Listed(List.of(), true),
                         List.of(onTopic(Operation.DESCRIBE), onTopic(Operation.READ))),
-                forClients(DELAYED_PURGE, delayed(ALL_LOGS, purge), counted, DELETE_TOPIC, "topic " + TOPIC),
-                forNodes(DELAYED_PURGE, delayed(0, purge), counted, DELETE_TOPIC, "topic " + TOPIC));
+                forClients(
+                        DELAYED_PURGE,
+                        delayed(ALL_LOGS, purge),
+                        counted,
+                        DELETE_TOPIC,
+                        "PurgeDelayedRecords",
+                        "topic " + TOPIC),
+                forNodes(
+                        DELAYED_PURGE,
+                        delayed(0, purge),
+                        counted,
+                        DELETE_TOPIC,
+                        "PurgeDelayedRecords",
+                        "topic " + TOPIC));
     }
 
     private static List<OperationSample<?, ?>> groups() {
@@ -356,6 +392,7 @@ record OperationSample<Q, A>(
                         new DeadLetterTopicOperation.Creation(GROUP, TOPIC, 1_000),
                         new Done(),
                         List.of(onGroup(Operation.READ), onTopic(Operation.READ)),
+                        "CreateDeadLetterTopic",
                         "group " + GROUP));
     }
 

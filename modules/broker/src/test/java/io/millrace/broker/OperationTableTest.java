@@ -49,6 +49,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -127,6 +128,20 @@ class OperationTableTest {
                     row.audit() instanceof Audit.Changes,
                     samples.stream().anyMatch(sample -> !sample.audited().isEmpty()),
                     row.operation().toString());
+        }
+    }
+
+    @Test
+    void everyChangeIsLoggedUnderANameOfItsOwn() {
+        var operations = new HashMap<String, Object>();
+        for (var api : ApiKeys.values()) operations.put(api.name, api);
+        for (var sample : OperationSample.ALL) {
+            var change = rowOf(sample.request()).dispatch(sample.request()).change();
+            if (change.isEmpty()) continue;
+            var action = change.get().action();
+            assertTrue(action.matches("([A-Z][a-z]+){2,}"), action);
+            var kind = sample.question().getClass();
+            assertEquals(kind, operations.computeIfAbsent(action, _ -> kind), action + " has another meaning");
         }
     }
 
@@ -294,7 +309,12 @@ class OperationTableTest {
         var expected = sample.audited().isEmpty()
                 ? List.of()
                 : List.of("\"action\":\"%s\",\"on\":[\"%s\"],\"allowed\":false"
-                        .formatted(sample.operation().carrier().name, String.join("\",\"", sample.audited())));
+                        .formatted(
+                                sample.audited().getFirst(),
+                                String.join(
+                                        "\",\"",
+                                        sample.audited()
+                                                .subList(1, sample.audited().size()))));
         var logged = auditLines.stream()
                 .map(line -> line.substring(line.indexOf("\"action\""), line.indexOf(",\"errors\"")))
                 .toList();

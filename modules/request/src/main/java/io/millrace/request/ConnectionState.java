@@ -30,6 +30,7 @@ public final class ConnectionState {
 
     private final Set<Runnable> cleanups = new LinkedHashSet<>();
     private @Nullable ConcurrencyLimiter lookupLimiter;
+    private @Nullable OutsideCommits outsideCommits;
     private @Nullable SaslLogin login;
     private KafkaPrincipal principal = KafkaPrincipal.ANONYMOUS;
     private Set<String> userGroups = Set.of();
@@ -98,6 +99,12 @@ public final class ConnectionState {
     Access access(Supplier<Access> newAccess) {
         if (access == null) access = newAccess.get();
         return access;
+    }
+
+    /// What the client has committed for groups of which it is no member.
+    public OutsideCommits outsideCommits() {
+        if (outsideCommits == null) outsideCommits = new OutsideCommits();
+        return outsideCommits;
     }
 
     /// On a listener with SASL.

@@ -1,5 +1,7 @@
 package io.millrace.broker.audit;
 
+import io.millrace.broker.operation.Change;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.access.AuditTrail;
@@ -11,11 +13,12 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
@@ -106,29 +109,52 @@ public final class AuditLog implements AuditTrail {
 
     /// What is logged about a request.
     ///
-    /// @param names    empty if nothing is
-    /// @param isChange false if the request only reads or writes records
-    public record Subject(List<String> names, boolean isChange) {
-        private static final Subject NONE = new Subject(List.of(), false);
+    /// @param action the name of the API, or of the private operation
+    /// @param names  empty if nothing is logged
+    public record Subject(String action, List<String> names, Kind kind) {
+        private static final Subject NONE = new Subject("", List.of(), Kind.RECORD_ACCESS);
     }
 
-    /// Must precede the check of rights, which removes what it refuses from the request.
+    /// Why a request is logged.
+    public enum Kind {
+        /// It changes the cluster, and is refused if its line cannot be written.
+        CHANGE,
+
+        /// It sets the offsets of a group from outside, as a reset or as an application. An application must go on
+        /// if the line cannot be written, so the line is dropped then.
+        POSSIBLE_RESET,
+
+        /// It only reads or writes records.
+        RECORD_ACCESS
+    }
+
+    /// Must see every request, and precede the check of rights, which removes what it refuses from the request.
     ///
-    /// @param operationNames what a private operation in the request changes. If it changes nothing, the request
-    ///                       is logged as Kafka's request would be, so no tag can keep a change out of the log
+    /// @param operation what a private operation in the request changes. If it changes nothing, the request is
+    ///                  logged as Kafka's request would be, so no tag can keep a change out of the log
     public static Subject subjectOf(
-            RequestContext context, ApiKeys api, ApiMessage request, Supplier<List<String>> operationNames) {
+            RequestContext context, ApiKeys api, ApiMessage request, Supplier<Optional<Change>> operation) {
         if (ConnectionState.isNode(context.connection())) return Subject.NONE;
-        var changed = operationNames.get();
-        if (!changed.isEmpty()) return new Subject(changed, true);
-        boolean isChange = CHANGES.contains(api) || Interventions.includes(request, context.clientId());
-        boolean isLogged = isChange || (LOG.isDebugEnabled() && RECORD_ACCESS.contains(api));
-        if (!isLogged) return Subject.NONE;
-        // the id of a deleted topic means nothing to the reader of the log
-        var names = request instanceof DeleteTopicsRequestData deletion
-                ? AuditedNames.deletedTopics(deletion, context.image())
-                : namesIn(request);
-        return names.isEmpty() ? Subject.NONE : new Subject(names, isChange);
+        var change = operation.get();
+        if (change.isPresent())
+            return new Subject(change.get().action(), change.get().names(), Kind.CHANGE);
+        var kind = kindOf(context, api, request);
+        if (kind == Kind.RECORD_ACCESS && !(LOG.isDebugEnabled() && RECORD_ACCESS.contains(api))) return Subject.NONE;
+        var names = AuditedNames.of(request, context.image());
+        return names.isEmpty() ? Subject.NONE : new Subject(api.name, names, kind);
+    }
+
+    private static Kind kindOf(RequestContext context, ApiKeys api, ApiMessage request) {
+        if (CHANGES.contains(api) || Interventions.includes(request, context.clientId())) return Kind.CHANGE;
+        if (api == ApiKeys.DESCRIBE_GROUPS
+                || api == ApiKeys.CONSUMER_GROUP_DESCRIBE
+                || api == ApiKeys.STREAMS_GROUP_DESCRIBE)
+            context.connectionState().outsideCommits().onGroupDescribed();
+        return request instanceof OffsetCommitRequestData commit
+                        && commit.generationIdOrMemberEpoch() < 0
+                        && !context.connectionState().outsideCommits().isProgress(commit)
+                ? Kind.POSSIBLE_RESET
+                : Kind.RECORD_ACCESS;
     }
 
     @Override
@@ -140,7 +166,7 @@ public final class AuditLog implements AuditTrail {
 
     /// The names of what a request changes or reads; empty if there is nothing to log.
     public static List<String> namesIn(ApiMessage request) {
-        return AuditedNames.of(request);
+        return AuditedNames.of(request, ClusterImage.EMPTY);
     }
 
     /// Logs a request whose response is ready.
@@ -151,9 +177,20 @@ public final class AuditLog implements AuditTrail {
                 context.principal().toString(),
                 context.clientHost().replaceFirst("^/", ""),
                 context.connectionState().userGroups());
-        var entry = new Entry(client, context.clientId(), context.api(), firstOf(subject.names()), isAllowed, errors);
-        if (!subject.isChange()) LOG.debug("{}", line(entry));
-        else if (!AuditedOperations.isJob(entry.names()) || registerJob(entry)) log(entry);
+        var entry =
+                new Entry(client, context.clientId(), subject.action(), firstOf(subject.names()), isAllowed, errors);
+        switch (subject.kind()) {
+            case CHANGE -> {
+                if (!AuditedOperations.isJob(entry.names()) || registerJob(entry)) log(entry);
+            }
+            case POSSIBLE_RESET -> {
+                // the next attempt may succeed, and needs a line of its own
+                if (!errors.isEmpty())
+                    context.connectionState().outsideCommits().forget();
+                if (!isBehind.getAsBoolean()) log(entry);
+            }
+            case RECORD_ACCESS -> LOG.debug("{}", line(entry));
+        }
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
@@ -57,12 +58,14 @@ final class AuditedNames {
     private AuditedNames() {}
 
     /// Empty if the request changes nothing, or is of no API that [AuditLog] covers.
-    static List<String> of(ApiMessage request) {
+    ///
+    /// @param image has the names of the topics that are given by id
+    static List<String> of(ApiMessage request, ClusterImage image) {
         return switch (request) {
             case CreateTopicsRequestData r when !r.validateOnly() -> names(r.topics(), topic -> topic(topic.name()));
             case CreatePartitionsRequestData r
             when !r.validateOnly() -> names(r.topics(), topic -> topic(topic.name()));
-            case DeleteTopicsRequestData r -> deletedTopics(r, ClusterImage.EMPTY);
+            case DeleteTopicsRequestData r -> deletedTopics(r, image);
             case DeleteRecordsRequestData r -> names(r.topics(), topic -> topic(topic.name()));
             case AlterReplicaLogDirsRequestData r ->
                 names(r.dirs().stream().flatMap(dir -> dir.topics().stream()).toList(), topic -> topic(topic.name()));
@@ -106,7 +109,7 @@ final class AuditedNames {
                 names(r.topicData(), topic -> topic(topic.name().isEmpty() ? topic.topicId() : topic.name()));
             case FetchRequestData r ->
                 names(r.topics(), topic -> topic(topic.topic().isEmpty() ? topic.topicId() : topic.topic()));
-            case OffsetCommitRequestData r -> offsets(r);
+            case OffsetCommitRequestData r -> offsets(r, image);
             case LeaveGroupRequestData r -> List.of(group(r.groupId()));
             case InitProducerIdRequestData r -> List.of("transactional id " + r.transactionalId());
             case WriteTxnMarkersRequestData r ->
@@ -125,6 +128,12 @@ final class AuditedNames {
     /// @param nameOrId newer versions of some APIs have the id of the topic instead of its name
     static String topic(Object nameOrId) {
         return "topic " + nameOrId;
+    }
+
+    /// An id means nothing to the reader of the log, least of all after the topic's deletion.
+    private static String topic(@Nullable String name, Uuid id, ClusterImage image) {
+        if (name != null && !name.isEmpty()) return topic(name);
+        return topic(image.readableTopic(id).map(Topic::name).orElse(id.toString()));
     }
 
     static String group(String id) {
@@ -158,13 +167,9 @@ final class AuditedNames {
         return name == null ? "any" : name;
     }
 
-    /// @param image has the names of the topics that are given by id
-    static List<String> deletedTopics(DeleteTopicsRequestData request, ClusterImage image) {
+    private static List<String> deletedTopics(DeleteTopicsRequestData request, ClusterImage image) {
         var topics = new ArrayList<>(names(request.topicNames(), AuditedNames::topic));
-        for (var topic : request.topics()) {
-            var known = image.readableTopic(topic.topicId()).map(Topic::name);
-            topics.add(topic(topic.name() == null ? known.orElse(topic.topicId().toString()) : topic.name()));
-        }
+        for (var topic : request.topics()) topics.add(topic(topic.name(), topic.topicId(), image));
         return topics;
     }
 
@@ -186,9 +191,9 @@ final class AuditedNames {
         return users;
     }
 
-    private static List<String> offsets(OffsetCommitRequestData request) {
+    private static List<String> offsets(OffsetCommitRequestData request, ClusterImage image) {
         var names = new ArrayList<>(List.of(group(request.groupId())));
-        for (var topic : request.topics()) names.add(topic(topic.name().isEmpty() ? topic.topicId() : topic.name()));
+        for (var topic : request.topics()) names.add(topic(topic.name(), topic.topicId(), image));
         return names;
     }
 

@@ -1,81 +1,110 @@
 package io.millrace.broker.audit;
 
+import io.millrace.broker.operation.Change;
 import io.millrace.client.operation.OwnerChangeOperation;
 import io.millrace.link.query.LinkQuery;
 import io.millrace.model.link.LinkRequest;
+import io.millrace.model.link.NamePatterns;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.wire.operation.DeadLetterTopicOperation;
 import io.millrace.wire.operation.DelayedRecordsOperation;
 import java.util.List;
+import java.util.Optional;
 
-/// The names of what a private operation changes; empty if a request changes nothing.
-///
-/// The action in an audit line is the carrier's API, which usually says nothing about the operation. So most names
-/// begin with the operation, as in `link delete east`. The purge of delayed records and the creation of a
-/// dead-letter topic name only the topic or the group, as Kafka's own requests of their carriers do.
+/// What each private operation changes; empty if a request changes nothing.
 public final class AuditedOperations {
 
     private static final String JOB = "storage job ";
+    private static final String ALL_TOPICS = "all topics";
 
     private AuditedOperations() {}
 
-    public static List<String> link(LinkRequest request) {
+    public static Optional<Change> link(LinkRequest request) {
         return switch (request) {
             case LinkRequest.Describe _, LinkRequest.Verify _, LinkRequest.Check _, LinkRequest.FindUncopied _ ->
-                List.of();
-            case LinkRequest.Create create -> create.isDryRun() ? List.of() : List.of("link create " + create.name());
-            case LinkRequest.Alter alter -> List.of("link alter " + alter.name());
-            case LinkRequest.Pause pause -> List.of("link pause " + pause.name());
-            case LinkRequest.Resume resume -> List.of("link resume " + resume.name(), "repair " + resume.repair());
-            case LinkRequest.Delete delete -> List.of("link delete " + delete.name());
+                Optional.empty();
+            case LinkRequest.Create create ->
+                create.isDryRun() ? Optional.empty() : Change.of("CreateLink", linkName(create.name()));
+            case LinkRequest.Alter alter -> Change.of("AlterLink", linkName(alter.name()));
+            case LinkRequest.Pause pause -> Change.of("PauseLink", linkName(pause.name()));
+            case LinkRequest.Resume resume ->
+                Change.of("ResumeLink", linkName(resume.name()), topics(resume.topics()), "repair " + resume.repair());
+            case LinkRequest.Delete delete -> Change.of("DeleteLink", linkName(delete.name()));
             case LinkRequest.Forward forward ->
-                List.of("link forward " + forward.name() + (forward.isOn() ? "" : " --off"));
-            case LinkRequest.Promote promote -> List.of("link promote " + promote.name());
-            case LinkRequest.Failover failover -> List.of("link failover " + failover.name());
+                Change.of(forward.isOn() ? "StartLinkForwarding" : "StopLinkForwarding", linkName(forward.name()));
+            case LinkRequest.Promote promote ->
+                Change.of("PromoteLink", linkName(promote.name()), topics(promote.topics()));
+            case LinkRequest.Failover failover ->
+                Change.of("FailOverLink", linkName(failover.name()), topics(failover.topics()));
             case LinkRequest.Reverse reverse ->
-                reverse.isDryRun() ? List.of() : List.of("link reverse " + reverse.name());
+                reverse.isDryRun()
+                        ? Optional.empty()
+                        : Change.of("ReverseLink", linkName(reverse.name()), topics(reverse.topics()));
             case LinkRequest.Unfence unfence ->
-                unfence.isDryRun()
-                        ? List.of()
-                        : List.of("link unfence "
-                                + String.join(" ", unfence.topics().included()));
+                unfence.isDryRun() ? Optional.empty() : Change.of("UnfenceTopics", topics(unfence.topics()));
         };
     }
 
-    public static List<String> linkQuery(LinkQuery query) {
-        if (!(query instanceof LinkQuery.SetExports(var exports))) return List.of();
-        return exports.entrySet().stream()
+    private static String linkName(String name) {
+        return "link " + name;
+    }
+
+    private static String topics(NamePatterns patterns) {
+        return "topics " + String.join(", ", patterns.included())
+                + (patterns.excluded().isEmpty() ? "" : " except " + String.join(", ", patterns.excluded()));
+    }
+
+    public static Optional<Change> linkQuery(LinkQuery query) {
+        if (!(query instanceof LinkQuery.SetExports(var exports))) return Optional.empty();
+        var fenced = exports.entrySet().stream()
                 .filter(entry -> entry.getValue().isFenced())
-                .map(entry -> "fence on topic id " + entry.getKey())
+                .map(entry -> AuditedNames.topic(entry.getKey()))
                 .toList();
+        return Change.of("FenceTopics", fenced);
     }
 
-    public static List<String> storage(StorageQuery query) {
+    public static Optional<Change> storage(StorageQuery query) {
         return switch (query) {
-            case StorageQuery.Status _, StorageQuery.ListBackups _, StorageQuery.Verify _ -> List.of();
-            case StorageQuery.Upload _ -> List.of("storage upload");
+            case StorageQuery.Status _, StorageQuery.ListBackups _, StorageQuery.Verify _ -> Optional.empty();
+            case StorageQuery.Upload upload ->
+                Change.of(
+                        "UploadPartitions",
+                        upload.targets().stream()
+                                .map(target ->
+                                        AuditedNames.topic(target.partition().topicId()))
+                                .distinct()
+                                .toList());
             case StorageQuery.Discard discard ->
-                discard.isDryRun() ? List.of() : List.of(("storage discard " + discard.topic()).strip());
-            case StorageQuery.Erase erase -> erase.isDryRun() ? List.of() : List.of("topic erase " + erase.topic());
-            case StorageQuery.Flush flush -> List.of("storage flush", JOB + flush.id());
+                discard.isDryRun()
+                        ? Optional.empty()
+                        : Change.of(
+                                "DiscardStoredRecords",
+                                discard.topic().isEmpty() ? ALL_TOPICS : AuditedNames.topic(discard.topic()));
+            case StorageQuery.Erase erase ->
+                erase.isDryRun() ? Optional.empty() : Change.of("EraseTopic", AuditedNames.topic(erase.topic()));
+            case StorageQuery.Flush flush -> Change.of("FlushStorage", ALL_TOPICS, JOB + flush.id());
             case StorageQuery.RestoreTopic restore ->
-                List.of("topic restore " + restore.topic(), "topic " + restore.newName(), JOB + restore.id());
+                Change.of(
+                        "RestoreTopic",
+                        AuditedNames.topic(restore.topic()),
+                        AuditedNames.topic(restore.newName()),
+                        JOB + restore.id());
         };
     }
 
-    public static List<String> ownerChange(OwnerChangeOperation.Changes changes) {
-        if (changes.validateOnly()) return List.of();
-        return changes.all().stream()
-                .map(change -> "owner of " + change.object())
-                .toList();
+    public static Optional<Change> ownerChange(OwnerChangeOperation.Changes changes) {
+        if (changes.validateOnly()) return Optional.empty();
+        return Change.of(
+                "AlterOwners",
+                changes.all().stream().map(change -> change.object().toString()).toList());
     }
 
-    public static List<String> delayedPurge(DelayedRecordsOperation.Question purge) {
-        return List.of(AuditedNames.topic(purge.topic()));
+    public static Optional<Change> delayedPurge(DelayedRecordsOperation.Question purge) {
+        return Change.of("PurgeDelayedRecords", AuditedNames.topic(purge.topic()));
     }
 
-    public static List<String> deadLetterTopic(DeadLetterTopicOperation.Creation creation) {
-        return List.of(AuditedNames.group(creation.group()));
+    public static Optional<Change> deadLetterTopic(DeadLetterTopicOperation.Creation creation) {
+        return Change.of("CreateDeadLetterTopic", AuditedNames.group(creation.group()));
     }
 
     /// Whether these are the names of a request that its client repeats until the job is done.

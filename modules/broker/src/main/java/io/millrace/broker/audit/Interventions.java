@@ -11,8 +11,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /// Recognises an administrator's requests in the APIs that applications use all the time.
 ///
-/// In Kafka's protocol, a reset of offsets equals the commit of a consumer that assigns its partitions itself. So
-/// only the tools of Millrace, and clients with the id of an Admin client, are recognised.
+/// These requests say that they are an administrator's, by a tag, a reason or the client id. A reset of offsets that
+/// says nothing of the kind is found by [io.millrace.request.OutsideCommits].
 public final class Interventions {
 
     /// Such as `adminclient-1` or `kafka-ui-admin-17-1`, but not `consumer-admin-1` or `admin-portal`.
@@ -38,7 +38,7 @@ public final class Interventions {
         };
     }
 
-    /// Whether a commit is an administrator's reset of offsets.
+    /// Whether a commit says that it is an administrator's reset of offsets.
     public static boolean isReset(OffsetCommitRequestData commit, String clientId) {
         return commit.memberId().isEmpty() && (isAdmin(clientId) || PrivateTag.OFFSET_RESET.isIn(commit));
     }

@@ -1,6 +1,6 @@
 package io.millrace.broker.operation;
 
-import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// What the audit log says about a private operation.
@@ -8,15 +8,14 @@ import java.util.function.Function;
 /// @param <Q> what the sender asks for
 public sealed interface Audit<Q> {
 
-    /// @param names what a request changes, without values that could be secrets; empty if that request changes
-    ///              nothing
-    record Changes<Q>(Function<Q, List<String>> names) implements Audit<Q> {}
+    /// @param change what a request changes; empty if that request changes nothing
+    record Changes<Q>(Function<Q, Optional<Change>> change) implements Audit<Q> {}
 
     record NotAudited<Q>() implements Audit<Q> {}
 
-    /// A client's request leaves a line with these names, also if it is refused.
-    static <Q> Audit<Q> changes(Function<Q, List<String>> names) {
-        return new Changes<>(names);
+    /// A client's request leaves a line with the action and the objects of its change, also if it is refused.
+    static <Q> Audit<Q> changes(Function<Q, Optional<Change>> change) {
+        return new Changes<>(change);
     }
 
     /// Not audited, because the operation only reads.

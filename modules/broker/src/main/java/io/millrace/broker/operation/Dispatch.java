@@ -4,6 +4,7 @@ import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// Where one request goes: to a private operation, or to Kafka's handler of its API. The check of the API calls
@@ -26,14 +27,14 @@ public sealed interface Dispatch extends ApiHandler<ApiMessage, ApiMessage>
 
     /// What a private operation changes, for the audit log. Empty if the request is no such operation, is
     /// malformed, or changes nothing.
-    List<String> auditedNames();
+    Optional<Change> change();
 
     /// A request that is no private operation.
     record ToKafkaHandler(ApiHandler<ApiMessage, ApiMessage> handler) implements Dispatch {
 
         @Override
-        public List<String> auditedNames() {
-            return List.of();
+        public Optional<Change> change() {
+            return Optional.empty();
         }
 
         @Override

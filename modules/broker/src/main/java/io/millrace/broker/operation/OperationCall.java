@@ -6,7 +6,7 @@ import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.operation.Reply;
 import java.nio.BufferUnderflowException;
-import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -66,10 +66,10 @@ final class OperationCall<Q, A, M extends ApiMessage, R extends ApiMessage> impl
     }
 
     @Override
-    public List<String> auditedNames() {
-        return row.audit() instanceof Audit.Changes<Q>(var names) && decode() instanceof WellFormed<Q>(var question)
-                ? names.apply(question)
-                : List.of();
+    public Optional<Change> change() {
+        return row.audit() instanceof Audit.Changes<Q>(var change) && decode() instanceof WellFormed<Q>(var question)
+                ? change.apply(question)
+                : Optional.empty();
     }
 
     private Promise<ApiMessage> ifAllowed(
