@@ -49,6 +49,14 @@ public interface Disk {
     /// Creates `directory` and its missing parents.
     void createDirectories(Path directory) throws IOException;
 
+    /// Takes the permissions of other users from a new data directory; those of its owner and its group stay. A
+    /// directory that already has files is left as it is, since other programs may depend on it.
+    ///
+    /// @return false if other users can still enter the directory
+    default boolean closeToOthers(Path directory) throws IOException {
+        return true; // a disk without users
+    }
+
     /// Renames a file or a directory atomically. A file replaces an existing one of the new name.
     void rename(Path from, Path to) throws IOException;
 

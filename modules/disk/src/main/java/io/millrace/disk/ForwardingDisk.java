@@ -65,6 +65,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public boolean closeToOthers(Path directory) throws IOException {
+        return disk.closeToOthers(directory);
+    }
+
+    @Override
     public void rename(Path from, Path to) throws IOException {
         disk.rename(from, to);
     }

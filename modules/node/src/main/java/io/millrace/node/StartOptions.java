@@ -337,8 +337,8 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
         try {
             key = token.map(ClusterKey::parse);
         } catch (IllegalArgumentException e) {
-            var source = otherOptions.containsKey(TOKEN) ? TOKEN : TOKEN_VARIABLE;
-            throw StartupException.usage(source + " " + e.getMessage(), e);
+            // the launcher moves the option into the variable
+            throw StartupException.usage(TOKEN_VARIABLE + " or " + TOKEN + " " + e.getMessage(), e);
         }
         try {
             return new JoinOptions(Optional.ofNullable(join).map(HostPort::parse), key, isNewCluster);

@@ -68,6 +68,8 @@ class DevScenario {
     /// Starts a node with a printed command.
     private ChildProcess start(String command) {
         var words = new ArrayList<>(List.of(command.split(" ", -1)));
+        var token = command.startsWith("MILLRACE_TOKEN=") ? words.removeFirst().split("=", 2)[1] : null;
+        if (token != null) words.addAll(List.of("--token", token));
         words.removeFirst(); // the printed path may be relative to another directory
         // other clusters on this machine are offered the same HTTP port
         if (words.contains("--join")) words.set(words.indexOf("--http") + 1, "127.0.0.1:" + Ports.free());

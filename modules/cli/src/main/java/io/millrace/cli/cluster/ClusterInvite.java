@@ -45,7 +45,8 @@ final class ClusterInvite extends CliCommand {
                     "start it: millrace start --data " + data);
         }
         boolean isLoopback = LOOPBACK.matcher(address).matches();
-        var join = "millrace start --join %s --token %s ".formatted(address, node.token());
+        // every user of a machine can read the arguments of a process
+        var join = "MILLRACE_TOKEN=%s millrace start --join %s ".formatted(node.token(), address);
         // clients use all nodes of a cluster in the same way
         var access = NodeDataDir.newNodeOptions(data).orElse(isLoopback ? "" : "--insecure");
         if (access.startsWith("--config")) {

@@ -46,13 +46,14 @@ final class ConfigSet extends AdminCommand {
     public int execute() throws Exception {
         var resource = target.resolve(kafka());
         var plain = TypedSettings.toPlain(resource.type(), resource.name(), settings);
-        var plan = Plan.of(new ChangeSettings(resource.type(), resource.name(), plain))
-                .then(TypedSettings.warnings(resource.type(), resource.name(), settings));
+        var change = new ChangeSettings(resource.type(), resource.name(), plain);
+        var plan = Plan.of(change).then(TypedSettings.warnings(resource.type(), resource.name(), settings));
         if (!dryRun.run(this, plan, confirmation)) return ExitCode.OK;
+        var shown = change.shownChanges();
         if (json) {
-            print(Json.object("kind", ConfigTarget.kindName(resource), "name", resource.name(), "set", plain));
+            print(Json.object("kind", ConfigTarget.kindName(resource), "name", resource.name(), "set", shown));
         } else {
-            plain.forEach((key, value) -> out().println(ConfigTarget.format(resource) + ": " + key + " = " + value));
+            shown.forEach((key, value) -> out().println(ConfigTarget.format(resource) + ": " + key + " = " + value));
         }
         var minInSync = settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS);
         if (minInSync != null && resource.type() == ConfigResource.Type.TOPIC) {

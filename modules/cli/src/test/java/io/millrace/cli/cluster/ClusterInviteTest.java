@@ -41,7 +41,7 @@ class ClusterInviteTest {
         writeNode("10.0.0.2:9093");
         Files.writeString(data.resolve("invite.options"), "\n");
         assertEquals(
-                "millrace start --join 10.0.0.2:9093 --token millrace-secret --listen 0.0.0.0:9092\n",
+                "MILLRACE_TOKEN=millrace-secret millrace start --join 10.0.0.2:9093 --listen 0.0.0.0:9092\n",
                 invite().exits(ExitCode.OK).out());
     }
 
@@ -51,7 +51,8 @@ class ClusterInviteTest {
         Files.writeString(data.resolve("invite.options"), "--config server.properties\n");
         var run = invite().exits(ExitCode.OK);
         assertEquals(
-                "millrace start --join 10.0.0.2:9093 --token millrace-secret --config server.properties\n", run.out());
+                "MILLRACE_TOKEN=millrace-secret millrace start --join 10.0.0.2:9093 --config server.properties\n",
+                run.out());
         assertTrue(run.err().contains("write a file with the same settings"), run.err());
     }
 
@@ -60,9 +61,9 @@ class ClusterInviteTest {
         writeNode("10.0.0.2:9093");
         var run = invite().exits(ExitCode.OK);
         assertEquals(
-                "millrace start --join 10.0.0.2:9093 --token millrace-secret --listen 0.0.0.0:9092 --insecure\n",
+                "MILLRACE_TOKEN=millrace-secret millrace start --join 10.0.0.2:9093 --listen 0.0.0.0:9092 --insecure\n",
                 run.out());
-        assertTrue(run.err().contains("on this one: millrace start --join 10.0.0.2:9093"), run.err());
+        assertTrue(run.err().contains("on this one: MILLRACE_TOKEN=millrace-secret millrace start --join"), run.err());
         var json = JsonTree.object(invite("--json").exits(ExitCode.OK).out());
         assertEquals("millrace-secret", json.get("token"));
         assertEquals("10.0.0.2:9093", json.get("join"));

@@ -65,6 +65,17 @@ class LinkCommandsTest {
     }
 
     @Test
+    void aLoginIsNotTakenAsAnArgument() throws Exception {
+        for (var command : List.of(new LinkCreate(), new LinkAlter(), new LinkReverse())) {
+            var run = new ScriptedLinks()
+                    .run(command, "east --from amqp://ann:secret@mq")
+                    .exits(2);
+            assertContains(run.err(), "takes no login");
+            assertFalse(run.err().contains("secret"), run.err());
+        }
+    }
+
+    @Test
     void everyOptionOfCreateReachesTheCluster() throws Exception {
         var cluster = new ScriptedLinks(PLAN, CHECKED);
 

@@ -49,9 +49,17 @@ public record ChangeSettings(ConfigResource.Type kind, String name, Map<String, 
     @Override
     public String description() {
         var text = new StringJoiner(", ", "change " + subject(kind, name) + ": ", "");
-        changes.forEach((setting, value) -> text.add(
-                value == null ? "reset " + setting : setting + "=" + (isSecret(setting) ? "(hidden)" : value)));
+        shownChanges()
+                .forEach((setting, value) -> text.add(value == null ? "reset " + setting : setting + "=" + value));
         return text.toString();
+    }
+
+    /// The changes as they may be printed: a secret is replaced by `(hidden)`.
+    public Map<String, @Nullable String> shownChanges() {
+        var shown = new LinkedHashMap<String, @Nullable String>();
+        changes.forEach(
+                (setting, value) -> shown.put(setting, value != null && isSecret(setting) ? "(hidden)" : value));
+        return shown;
     }
 
     private boolean isSecret(String setting) {

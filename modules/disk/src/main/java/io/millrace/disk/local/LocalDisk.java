@@ -17,6 +17,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -47,6 +48,12 @@ import org.slf4j.LoggerFactory;
 public final class LocalDisk implements Disk {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalDisk.class);
+
+    /// Parts of the mode of a file. The sticky bit marks a directory that all users share, such as `/tmp`.
+    private static final int MODE_BITS = 07777;
+
+    private static final int STICKY = 01000;
+    private static final int OTHERS = 07;
 
     /// Where Linux provides [#bootId].
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
@@ -143,6 +150,22 @@ public final class LocalDisk implements Disk {
             Files.createDirectories(directory);
         } catch (IOException e) {
             throw asTransient(e);
+        }
+    }
+
+    @Override
+    public boolean closeToOthers(Path directory) throws IOException {
+        // unlike the POSIX view, this keeps the set-group-ID bit of a volume
+        int mode = (Integer) Files.getAttribute(directory, "unix:mode") & MODE_BITS;
+        if ((mode & OTHERS) == 0) return true;
+        boolean isEmpty = list(directory).stream().allMatch(name -> name.startsWith(".") || name.equals("lost+found"));
+        if (!isEmpty || (mode & STICKY) != 0) return false;
+        try {
+            Files.setAttribute(directory, "unix:mode", mode & ~OTHERS);
+            return true;
+        } catch (FileSystemException e) {
+            LOG.debug("the mode of {} cannot be changed", directory, e); // usually it belongs to another user
+            return false;
         }
     }
 

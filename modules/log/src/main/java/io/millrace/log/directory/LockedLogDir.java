@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A log directory that this process has locked, and that belongs to this node of this cluster.
 ///
@@ -15,16 +17,25 @@ import org.apache.kafka.common.Uuid;
 /// @param meta the content of `meta.properties`
 record LockedLogDir(Closeable lock, MetaProperties meta) {
 
+    private static final Logger LOG = LoggerFactory.getLogger(LockedLogDir.class);
+
     private static final String LOCK_FILE = ".lock";
 
-    /// Locks the log directory `dir`, and creates it if it does not exist.
+    /// Locks the log directory `dir`, and creates it if it does not exist. A new one is closed to other users.
     ///
     /// @param idSupplier generates the `directory.id` of a new log directory
     /// @throws IOException when another process uses the directory, it belongs to another cluster or node, or
     ///         the disk fails
     static LockedLogDir acquire(Path dir, Disk disk, NodeIdentity expected, Supplier<Uuid> idSupplier)
             throws IOException {
-        createDirectories(dir, disk);
+        if (!disk.exists(dir.resolve(MetaProperties.FILE))) {
+            createDirectories(dir, disk);
+            if (!disk.closeToOthers(dir))
+                LOG.warn(
+                        "every user of this machine can read the records in {}, which has other files or another"
+                                + " owner: close it with chmod o-rwx",
+                        dir);
+        }
         var lock = disk.tryLock(dir.resolve(LOCK_FILE));
         if (lock.isEmpty())
             throw new ForeignLogDirException("log directory %s is in use by another process".formatted(dir));
@@ -38,7 +49,6 @@ record LockedLogDir(Closeable lock, MetaProperties meta) {
 
     /// Creates `dir` and its missing parents, and syncs the parents before the directory is used.
     private static void createDirectories(Path dir, Disk disk) throws IOException {
-        if (disk.exists(dir.resolve(MetaProperties.FILE))) return;
         var parent = dir.toAbsolutePath().getParent();
         if (parent != null && !disk.isDirectory(parent)) createDirectories(parent, disk);
         disk.createDirectories(dir);

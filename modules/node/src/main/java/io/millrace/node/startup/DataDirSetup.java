@@ -1,5 +1,6 @@
 package io.millrace.node.startup;
 
+import io.millrace.disk.local.LocalDisk;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -22,12 +23,13 @@ public final class DataDirSetup {
 
     private DataDirSetup() {}
 
-    /// Creates the directory and its missing parents.
+    /// Creates the directory and its missing parents. A new directory is closed to other users.
     ///
     /// @throws StartupException when it cannot be created, with the reason
     public static void create(Path dir) throws StartupException {
         try {
             Files.createDirectories(dir);
+            new LocalDisk().closeToOthers(dir); // before the first file; a failure is reported with the logs
         } catch (IOException e) {
             throw startupException(dir, e);
         }

@@ -112,9 +112,9 @@ class JoinOptionsCheckTest {
 
     @Test
     void anInvalidTokenIsNamedAsItWasGiven() {
-        assertRefusalBegins("MILLRACE_TOKEN is not a join token");
-        assertRefusalBegins("MILLRACE_TOKEN is not a join token", "--join", "127.0.0.1:9093");
-        assertRefusalBegins("--token is not a join token", "--token", "x");
+        assertRefusalBegins("MILLRACE_TOKEN or --token is not a join token");
+        assertRefusalBegins("MILLRACE_TOKEN or --token is not a join token", "--join", "127.0.0.1:9093");
+        assertRefusalBegins("MILLRACE_TOKEN or --token is not a join token", "--token", "x");
     }
 
     private static void assertRefusalBegins(String expected, String... arguments) {

@@ -28,6 +28,26 @@ class DataDirSetupTest {
     }
 
     @Test
+    void anEmptyDirectoryIsClosedToOthersAndStaysOpenToItsGroup(@TempDir Path dir) throws Exception {
+        Files.createDirectory(dir.resolve("lost+found"));
+        Files.setAttribute(dir, "unix:mode", 0775);
+        DataDirSetup.create(dir);
+        assertEquals(0770, (Integer) Files.getAttribute(dir, "unix:mode") & 0777);
+    }
+
+    @Test
+    void aDirectoryThatOthersMayNeedKeepsItsMode(@TempDir Path dir) throws Exception {
+        Files.setAttribute(dir, "unix:mode", 01777);
+        DataDirSetup.create(dir);
+        assertEquals(0777, (Integer) Files.getAttribute(dir, "unix:mode") & 0777);
+
+        Files.createFile(dir.resolve("index.html"));
+        Files.setAttribute(dir, "unix:mode", 0755);
+        DataDirSetup.create(dir);
+        assertEquals(0755, (Integer) Files.getAttribute(dir, "unix:mode") & 0777);
+    }
+
+    @Test
     void aFileIsNotADirectory(@TempDir Path temp) throws IOException {
         var file = Files.writeString(temp.resolve("file"), "");
         assertRefused("data directory " + file + " cannot be used: it is a file" + HINT, file);
