@@ -25,6 +25,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.metrics.MetricRegistries;
@@ -64,6 +66,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     private static final int MAX_WAITING_PROPOSALS = 4096;
     private static final long TRANSFER_TIMEOUT_MS = 1_000;
+    private static final long MESSAGE_TIMEOUT_MS = 5_000;
 
     private static final TimeDuration SHUTDOWN_POLL_INTERVAL = TimeDuration.valueOf(20, TimeUnit.MILLISECONDS);
     private static final int MAX_SHUTDOWN_POLLS = 500;
@@ -103,6 +106,10 @@ public final class RatisMetadataLog implements MetadataLog {
     private final RaftPeerId peerId;
     private final ClientId clientId = ClientId.randomId();
     private final BlockingQueue<Proposal> proposals = new ArrayBlockingQueue<>(MAX_WAITING_PROPOSALS);
+
+    /// Read-locked by each thread that handles a message, so that the closing thread can wait for them.
+    private final ReadWriteLock messages = new ReentrantReadWriteLock();
+
     private @Nullable RatisStateMachine stateMachine;
     private @Nullable RaftServer server;
     private @Nullable Thread proposer;
@@ -341,8 +348,19 @@ public final class RatisMetadataLog implements MetadataLog {
     public ByteBuffer handleMessage(ByteBuffer message) throws IOException {
         if (message.hasRemaining() && message.get(message.position()) == RatisSnapshotTransfer.REQUEST)
             return RatisSnapshotTransfer.respond(running(), groupId, files, message.position(message.position() + 1));
-        if (hasEnded()) throw new IOException("the metadata log in " + dir + " has stopped");
-        return RatisRpc.handle(running(), message, backoff, firstElection);
+        messages.readLock().lock();
+        try {
+            // Ratis may have begun to shut down by itself
+            if (hasEnded()
+                    || running()
+                            .getDivision(groupId)
+                            .getInfo()
+                            .getLifeCycleState()
+                            .isClosingOrClosed()) throw new IOException("the metadata log in " + dir + " has stopped");
+            return RatisRpc.handle(running(), message, backoff, firstElection);
+        } finally {
+            messages.readLock().unlock();
+        }
     }
 
     private RaftServer running() throws IOException {
@@ -442,10 +460,22 @@ public final class RatisMetadataLog implements MetadataLog {
         if (thread != null) thread.interrupt();
         var running = server;
         if (running == null) return;
+        awaitMessages();
         var known = stateMachine;
         awaitOwnShutdown(running, known != null && !known.expectClose());
         closeServer(running);
         LOG.info("metadata log in {} closed", dir);
+    }
+
+    /// Ratis logs an error if it is closed while it handles a message. A message may hang with the disk, so the wait
+    /// is limited.
+    private void awaitMessages() {
+        try {
+            if (messages.writeLock().tryLock(MESSAGE_TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                messages.writeLock().unlock();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /// Closing the server does not wait for a shutdown that Ratis has begun by itself, and which still writes to

@@ -59,7 +59,7 @@ public final class RatisRpc implements RpcType {
     private static final Object INSTALLATION = new Object();
 
     // The types of messages:
-    private static final byte APPEND = 1;
+    static final byte APPEND = 1;
     private static final byte VOTE = 2;
     private static final byte SNAPSHOT = 3;
     private static final byte ELECT = 4;

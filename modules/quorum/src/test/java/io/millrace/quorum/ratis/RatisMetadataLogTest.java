@@ -1,5 +1,6 @@
 package io.millrace.quorum.ratis;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,6 +13,7 @@ import io.millrace.quorum.log.MetadataLog;
 import io.millrace.quorum.log.MetadataLog.Committed;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -29,14 +31,18 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The contract on a real disk, and cases that are specific to Ratis.
 class RatisMetadataLogTest extends MetadataLogContract {
+
+    private static final String BEFORE_APPEND = "RaftServerImpl.appendEntries";
 
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 
@@ -61,6 +67,32 @@ class RatisMetadataLogTest extends MetadataLogContract {
         assertTrue(
                 String.valueOf(refused.getMessage()).contains("is not the metadata log of this cluster"),
                 refused::toString);
+    }
+
+    /// Ratis logs an error for each message that reaches it while it closes.
+    @Test
+    void aCloseWaitsForAMessageThatIsBeingHandled() throws Exception {
+        var heartbeat = AppendEntriesRequestProto.newBuilder();
+        heartbeat
+                .getServerRequestBuilder()
+                .setRequestorId(RatisPeerNames.peerId(2).toByteString())
+                .getRaftGroupIdBuilder()
+                .setId(RatisMetadataLog.groupId("cluster-1").toByteString());
+        var message = ByteBuffer.allocate(100)
+                .put(RatisRpc.APPEND)
+                .put(heartbeat.build().toByteArray());
+        var log = lead(new RecordingReader(loop));
+        var closer = Thread.ofPlatform().unstarted(log::close);
+        CodeInjectionForTesting.put(BEFORE_APPEND, (_, _, _) -> {
+            closer.start();
+            return assertDoesNotThrow(() -> closer.join(Duration.ofSeconds(1)));
+        });
+        try {
+            assertTrue(log.handleMessage(message.flip()).hasRemaining());
+        } finally {
+            CodeInjectionForTesting.remove(BEFORE_APPEND);
+            closer.join();
+        }
     }
 
     /// A voter with such a failure must not be replaced, but tried again.
