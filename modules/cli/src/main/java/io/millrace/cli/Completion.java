@@ -32,7 +32,7 @@ final class Completion extends CliCommand {
     @Override
     public int run() {
         var script = AutoComplete.bash("millrace", allCommands());
-        out().println(shell == Shell.ZSH ? forZsh(script) : script);
+        printDocument(shell == Shell.ZSH ? forZsh(script) : script);
         return ExitCode.OK;
     }
 

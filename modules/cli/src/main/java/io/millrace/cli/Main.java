@@ -34,7 +34,7 @@ public final class Main {
         var encoding = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
         var unreadable = ArgumentEncoding.explain(List.of(args), encoding);
         if (unreadable.isPresent()) {
-            context.err().println("millrace: " + unreadable.get());
+            context.note("millrace: " + unreadable.get());
             System.exit(ExitCode.USAGE);
         }
         System.exit(run(context, args));
@@ -46,12 +46,12 @@ public final class Main {
         var line = commandLine(context, args);
         var unreadable = ArgumentFiles.findUnreadable(List.of(args));
         if (unreadable.isPresent()) {
-            context.err().println("millrace: " + unreadable.get());
+            context.note("millrace: " + unreadable.get());
             return ExitCode.USAGE;
         }
         var misplaced = UsageError.ofVerbFirst(line.getCommandSpec(), List.of(args));
         if (misplaced.isPresent()) {
-            context.err().println(misplaced.get().message(context));
+            context.note(misplaced.get().message(context));
             return ExitCode.USAGE;
         }
         try {
@@ -95,7 +95,7 @@ public final class Main {
 
     private static int execute(CommandContext context, CommandLine.ParseResult parsed) {
         var refusal = LongArguments.find(parsed);
-        refusal.ifPresent(context.err()::println);
+        refusal.ifPresent(context::note);
         return refusal.isPresent() ? ExitCode.USAGE : new CommandLine.RunLast().execute(parsed);
     }
 
@@ -118,7 +118,7 @@ public final class Main {
         boolean hasNoArguments =
                 e.getCommandLine().getCommand() instanceof Root && !(e instanceof UnmatchedArgumentException);
         if (hasNoArguments) e.getCommandLine().usage(context.err());
-        else context.err().println(UsageError.of(e).message(context));
+        else context.note(UsageError.of(e).message(context));
         return ExitCode.USAGE;
     }
 
@@ -131,10 +131,9 @@ public final class Main {
         } catch (StandardOutput.Closed e) {
             failure.addSuppressed(e);
         }
-        var err = context.err();
-        err.println(line.getCommandSpec().qualifiedName() + ": " + failure.getMessage());
-        if (failure.hint() != null) err.println("  " + context.replaceProgramName(failure.hint()));
-        if (debug) failure.printStackTrace(err);
+        context.note(line.getCommandSpec().qualifiedName() + ": " + failure.getMessage());
+        if (failure.hint() != null) context.note("  " + context.replaceProgramName(failure.hint()));
+        if (debug) failure.printStackTrace(context.err());
         return failure.exitCode();
     }
 
@@ -147,7 +146,7 @@ public final class Main {
     private static int onOutputClosed(CommandContext context, StandardOutput.Closed e) {
         var cause = String.valueOf(e.getCause() == null ? null : e.getCause().getMessage());
         if (Errno.isNamedIn(e, Errno.EPIPE) || cause.contains("closed")) return ExitCode.OK;
-        context.err().println("millrace: cannot write the output: " + cause);
+        context.note("millrace: cannot write the output: " + cause);
         return ExitCode.FAILED;
     }
 
@@ -157,6 +156,8 @@ public final class Main {
         } else {
             System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
             System.setProperty("slf4j.internal.verbosity", "ERROR");
+            // its warnings repeat arguments as they are
+            CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF);
         }
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// releases send these messages too, so a new wording has to be read in addition to the old wording.
 public final class NodeMessages {
 
-    /// A word of a shell command, as [MissingRight#quote] writes it.
+    /// A word of a shell command, as [io.millrace.model.NameText#shellWord] writes it.
     private static final String WORD = "((?:'[^']*+'|\\\\'|[^\\s'\\\\])++)";
 
     private static final Pattern GRANT = Pattern.compile("; " + MissingRight.GRANTED_WITH

@@ -1,5 +1,7 @@
 package io.millrace.client;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.model.access.MissingRight;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +55,7 @@ public sealed interface Remedy {
         public String text() {
             var steps = new ArrayList<>(alternatives);
             steps.add("if the messages are lost permanently: millrace topic recover-partition "
-                    + (partition == null ? "--all" : partition.topic() + " " + partition.partition()));
+                    + (partition == null ? "--all" : shellWord(partition.topic()) + " " + partition.partition()));
             return String.join("; ", steps);
         }
     }

@@ -1,5 +1,7 @@
 package io.millrace.node;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.certificate.SecretFile;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigKey;
@@ -66,8 +68,8 @@ final class NewNodeOptions {
             if (text == null || key.type() == ConfigKey.Type.PASSWORD) continue;
             options.add(
                     key.equals(ObjectStoreSettings.URL)
-                            ? StartOptions.OBJECT_STORE + " " + quoted(text)
-                            : "--set " + quoted(key.name() + "=" + text));
+                            ? StartOptions.OBJECT_STORE + " " + shellWord(text)
+                            : "--set " + shellWord(key.name() + "=" + text));
         }
     }
 
@@ -83,11 +85,7 @@ final class NewNodeOptions {
         for (var key : AccessSettings.ALL) {
             var text = config.layers().startup().get(key.name());
             if (text != null && (isOn || key.equals(AccessSettings.AUTHORIZER)))
-                options.add("--set " + quoted(key.name() + "=" + text));
+                options.add("--set " + shellWord(key.name() + "=" + text));
         }
-    }
-
-    private static String quoted(String argument) {
-        return argument.matches("[\\w.:/=,-]*") ? argument : "'" + argument.replace("'", "'\\''") + "'";
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.replica;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicPrefixes;
 import io.millrace.metadata.quota.DiskQuota;
@@ -32,7 +34,11 @@ final class DiskQuotaRefusal {
                 ("The topics that begin with %s take more than their disk quota of %d bytes. Delete records or topics, or"
                                 + " wait until retention does; an administrator raises the quota with: millrace quota set"
                                 + " %s=... --prefix %s")
-                        .formatted(prefix, DiskQuota.limit(accessControl.quotas(), prefix), DiskQuota.NAME, prefix));
+                        .formatted(
+                                prefix,
+                                DiskQuota.limit(accessControl.quotas(), prefix),
+                                DiskQuota.NAME,
+                                shellWord(prefix)));
     }
 
     private static List<String> ofSources(TopicPrefixes prefixes, ClusterImage image, Partition partition) {

@@ -4,6 +4,7 @@ import io.millrace.broker.operation.Change;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.model.LoggerLevels;
+import io.millrace.model.NameText;
 import io.millrace.model.access.AuditTrail;
 import io.millrace.model.access.Client;
 import io.millrace.request.ConnectionState;
@@ -247,14 +248,6 @@ public final class AuditLog implements AuditTrail {
 
     /// A JSON string. Names come from clients: none may end the line or the string.
     static String quote(String text) {
-        var json = new StringBuilder(text.length() + 2).append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') json.append('\\').append(c);
-            else if (c < ' ' || (c >= 0x7f && c < 0xa0) || c == 0x2028 || c == 0x2029)
-                json.append("\\u%04x".formatted((int) c));
-            else json.append(c);
-        }
-        return json.append('"').toString();
+        return '"' + NameText.printable(text.replace("\\", "\\\\").replace("\"", "\\\"")) + '"';
     }
 }

@@ -8,6 +8,7 @@ import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.ShareGroupRecord;
 import io.millrace.coordinator.group.state.StreamsGroupRecord;
 import io.millrace.model.Clock;
+import io.millrace.model.NameText;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.GroupEvent;
 import java.time.Duration;
@@ -128,7 +129,7 @@ public final class GroupHistory {
     }
 
     private synchronized void onRebalance(String group, String reason) {
-        var text = ClientIdentity.printable(reason, MAX_CHARS);
+        var text = NameText.printable(reason, MAX_CHARS);
         var rejoin = REJOIN.matcher(text);
         if (rejoin.lookingAt())
             add(

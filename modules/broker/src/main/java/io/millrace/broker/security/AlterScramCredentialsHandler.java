@@ -1,5 +1,7 @@
 package io.millrace.broker.security;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.metadata.command.AccessCommand.AlterScramCredentials;
 import io.millrace.metadata.command.AccessCommand.ScramChange;
 import io.millrace.metadata.command.ControllerResponse;
@@ -137,8 +139,8 @@ public final class AlterScramCredentialsHandler
                 last,
                 Errors.POLICY_VIOLATION,
                 ("Without user %s nobody could change users and ACLs: make another administrator first, or confirm it "
-                                + "with: millrace user delete %1$s --last-administrator")
-                        .formatted(last));
+                                + "with: millrace user delete %s --last-administrator")
+                        .formatted(last, shellWord(last)));
     }
 
     private static String refusal(ScramCredentialUpsertion upsertion) {

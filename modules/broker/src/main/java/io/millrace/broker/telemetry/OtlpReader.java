@@ -1,6 +1,6 @@
 package io.millrace.broker.telemetry;
 
-import io.millrace.model.activity.ClientIdentity;
+import io.millrace.model.NameText;
 import io.millrace.model.metrics.ClientSample;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -157,7 +157,7 @@ final class OtlpReader {
             }
         }
         if (!value.isEmpty() && LABEL_NAME.matcher(name).matches())
-            labels.put(name.replace('.', '_').replace('-', '_'), ClientIdentity.printable(value, MAX_VALUE_CHARS));
+            labels.put(name.replace('.', '_').replace('-', '_'), NameText.printable(value, MAX_VALUE_CHARS));
     }
 
     private String readValue() throws IOException {

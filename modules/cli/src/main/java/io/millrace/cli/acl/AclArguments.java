@@ -1,5 +1,6 @@
 package io.millrace.cli.acl;
 
+import static io.millrace.model.NameText.shellWord;
 import static io.millrace.model.access.ResourceType.CLUSTER;
 import static io.millrace.model.access.ResourceType.GROUP;
 import static io.millrace.model.access.ResourceType.TOPIC;
@@ -9,9 +10,9 @@ import static io.millrace.model.access.ResourceType.USER;
 import io.millrace.cli.command.CommandException;
 import io.millrace.client.security.Acls;
 import io.millrace.client.security.TenantRights;
+import io.millrace.model.NameText;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
-import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
@@ -118,10 +119,11 @@ public final class AclArguments {
         var words = new ArrayList<>(List.of(user));
         if (right != null) words.add(right);
         words.addAll(resource);
-        if (group != null) words.addAll(List.of("--group", group));
-        if (transactionalId != null) words.addAll(List.of("--transactional-id", transactionalId));
-        if (!host.equals(Acl.ANY_HOST)) words.addAll(List.of("--host", host));
-        return "millrace acl remove " + words.stream().map(MissingRight::quote).collect(Collectors.joining(" "));
+        words.replaceAll(NameText::shellWord);
+        if (group != null) words.add("--group " + shellWord(group));
+        if (transactionalId != null) words.add("--transactional-id " + shellWord(transactionalId));
+        if (!host.equals(Acl.ANY_HOST)) words.add("--host " + shellWord(host));
+        return "millrace acl remove " + String.join(" ", words);
     }
 
     /// The topics that Kafka Streams creates for itself, and its transactional ids, begin with the application id.

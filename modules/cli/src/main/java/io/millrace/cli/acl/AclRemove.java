@@ -1,5 +1,7 @@
 package io.millrace.cli.acl;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
@@ -58,7 +60,8 @@ final class AclRemove extends AdminCommand {
                 .filter(acl -> arguments.right == null ? acl.principal().equals(principal) : named.contains(acl))
                 .toList();
         if (found.isEmpty())
-            throw CommandException.notFound("there is no such ACL", "see: millrace acl list --user " + arguments.user);
+            throw CommandException.notFound(
+                    "there is no such ACL", "see: millrace acl list --user " + shellWord(arguments.user));
         // somebody may have added the right denial by hand, and now removes the mistyped denial
         for (var meant : new TypedAcls(found).all())
             if (!found.contains(meant) && present.contains(meant)) note("warning: this stays: " + meant);

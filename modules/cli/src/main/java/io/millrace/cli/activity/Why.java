@@ -1,5 +1,7 @@
 package io.millrace.cli.activity;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
@@ -10,7 +12,6 @@ import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.why.Diagnosis;
 import io.millrace.client.why.Inquiry;
 import io.millrace.json.Json;
-import io.millrace.model.access.MissingRight;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -66,7 +67,7 @@ public final class Why extends AdminCommand {
                         "there is no group or topic " + name, "see: millrace group list, or: millrace topic list");
             throw CommandException.failed(
                     "there is no group or topic %s that you may describe".formatted(name),
-                    "that may be the cause; an administrator finds out with: millrace why " + MissingRight.quote(name),
+                    "that may be the cause; an administrator finds out with: millrace why " + shellWord(name),
                     e);
         }
     }

@@ -135,7 +135,7 @@ final class Changes {
         try {
             for (var step : steps) {
                 (acceptsNoUndo ? step : step.ifUndoable()).run(kafka);
-                done += step.description().lines().count();
+                done += step.descriptions().size();
                 if (System.nanoTime() - reportedNs < PROGRESS_INTERVAL_NS) continue;
                 command.note("%d of %d changes are made".formatted(done, all));
                 reportedNs = System.nanoTime();

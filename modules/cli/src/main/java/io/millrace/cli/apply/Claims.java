@@ -1,11 +1,12 @@
 package io.millrace.cli.apply;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.config.Owners;
 import io.millrace.client.plan.Cost;
 import io.millrace.client.plan.Plan;
-import io.millrace.model.access.MissingRight;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.owner.OwnerChange;
 import io.millrace.model.owner.Ownership;
@@ -76,7 +77,7 @@ final class Claims {
                 || formerOwners.contains(present.owner())) return;
         throw CommandException.failed(
                 "%s: %s belongs to %s (%s)".formatted(entry.place(), object, present.owner(), present.file()),
-                "remove the entry; or, if it is handed over, add: --take-from " + MissingRight.quote(present.owner()));
+                "remove the entry; or, if it is handed over, add: --take-from " + shellWord(present.owner()));
     }
 
     /// Stores the claims since the last call. Their objects must exist when the plan runs.
@@ -87,7 +88,7 @@ final class Claims {
                     List.of("the owner is not stored, and prunes nothing, until you type: millrace cluster upgrade"));
         var plan = pending.isEmpty()
                 ? Plan.of()
-                : Plan.of(new Owners.Change(String.join("\n", descriptions), List.copyOf(pending)));
+                : Plan.of(new Owners.Change(List.copyOf(descriptions), List.copyOf(pending)));
         pending.clear();
         descriptions.clear();
         return plan;

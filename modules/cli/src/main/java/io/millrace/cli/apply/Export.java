@@ -74,7 +74,7 @@ public final class Export extends AdminCommand {
             }
         }
         if (json) print(tree);
-        else ClusterFile.write(tree).lines().forEach(out()::println);
+        else printDocument(ClusterFile.write(tree));
         out().flush();
         notes.forEach(this::note);
         return ExitCode.OK;

@@ -1,5 +1,7 @@
 package io.millrace.cli.apply;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Permission;
@@ -235,8 +237,8 @@ final class TopicSection implements Section {
         for (var name : names) if (existing.view(name).isEmpty() && existing.isCompacted(name)) compacted.add(name);
         for (var name : ConnectTopics.among(changes.kafka(), compacted)) {
             names.remove(name);
-            changes.warn("topic %s stays: Kafka Connect may need it; if not, type: millrace topic delete %1$s"
-                    .formatted(name));
+            changes.warn("topic %s stays: Kafka Connect may need it; if not, type: millrace topic delete %s"
+                    .formatted(name, shellWord(name)));
         }
         return names;
     }

@@ -1,5 +1,7 @@
 package io.millrace.cli.apply;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Plan;
@@ -94,7 +96,8 @@ final class UserSection implements Section {
             case UNKNOWN ->
                 unchanged(
                         name,
-                        "comparing it needs a listener with passwords; to change it: millrace user password " + name);
+                        "comparing it needs a listener with passwords; to change it: millrace user password "
+                                + shellWord(name));
         };
     }
 

@@ -27,7 +27,8 @@ final class CertificateCa extends CliCommand {
                 .orElseThrow(() -> CommandException.usage(
                         "set MILLRACE_TOKEN to the cluster's join token, or to its 64 hexadecimal digits"));
         var pem = CertifiedKey.toPem(CertificateAuthority.ofCluster(token).certificate());
-        out().println(json ? Json.toJson(Json.object("certificate", pem)) : pem.strip());
+        if (json) print(Json.object("certificate", pem));
+        else printDocument(pem);
         return ExitCode.OK;
     }
 }

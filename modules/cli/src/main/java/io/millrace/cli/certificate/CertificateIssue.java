@@ -1,5 +1,7 @@
 package io.millrace.cli.certificate;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.certificate.CertificateSubject;
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.CommandException;
@@ -40,7 +42,8 @@ final class CertificateIssue extends CliCommand {
     public int run() throws CommandException {
         var file = out == null ? Path.of(name + ".pem") : out;
         if (Files.exists(file))
-            throw CommandException.failed(file + " exists", "renew its certificate with: millrace cert renew " + file);
+            throw CommandException.failed(
+                    file + " exists", "renew its certificate with: millrace cert renew " + shellWord(file.toString()));
         var subject = hosts.isEmpty() ? CertificateSubject.client(name) : CertificateSubject.server(name, hosts);
         return issuer.issue(subject, file, this);
     }

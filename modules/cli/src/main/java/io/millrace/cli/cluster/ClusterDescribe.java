@@ -77,8 +77,10 @@ final class ClusterDescribe extends AdminCommand {
             out().println("");
             print(nodes.toTable());
             out().flush();
-            for (var problem : ClusterProblem.causesFirst(registered, topics))
-                noteWithCommand(problem.detail() + "\n  " + problem.next());
+            for (var problem : ClusterProblem.causesFirst(registered, topics)) {
+                note(problem.detail());
+                noteWithCommand("  " + problem.next());
+            }
             if (isQuorumKnown && controller == null && registered.stream().noneMatch(NodeStatus::isCutOff))
                 noteWithCommand("there is no controller: " + ClusterQuorum.HINT);
             if (features.clusterLevels().filter(ClusterLevels::canRise).isPresent())

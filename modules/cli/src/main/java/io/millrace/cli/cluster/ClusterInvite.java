@@ -1,5 +1,7 @@
 package io.millrace.cli.cluster;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
@@ -42,7 +44,7 @@ final class ClusterInvite extends CliCommand {
         if (address == null) {
             throw CommandException.failed(
                     "the node in %s has not been started yet, so its address is unknown".formatted(data),
-                    "start it: millrace start --data " + data);
+                    "start it: millrace start --data " + shellWord(data.toString()));
         }
         boolean isLoopback = LOOPBACK.matcher(address).matches();
         // every user of a machine can read the arguments of a process
@@ -60,10 +62,8 @@ final class ClusterInvite extends CliCommand {
         var sameMachine =
                 join + LocalNodeOptions.choose(node.addresses(), isLoopback, LocalNodeOptions::isFree) + " " + access;
         print(isLoopback ? sameMachine : join + OTHER_MACHINE_OPTIONS + " " + access, address, node.token());
-        noteWithCommand(
-                isLoopback
-                        ? loopbackWarning(node.nodeId(), address)
-                        : "run this on another machine; to add a node on this one: " + sameMachine.strip());
+        if (isLoopback) warnOfLoopback(node.nodeId(), address);
+        else noteWithCommand("run this on another machine; to add a node on this one: " + sameMachine.strip());
         return ExitCode.OK;
     }
 
@@ -73,10 +73,11 @@ final class ClusterInvite extends CliCommand {
         else out().println(command);
     }
 
-    private String loopbackWarning(int id, String address) {
-        return """
-                node %d has the address %s, which only this machine can reach: the command adds a node on this machine
-                  to add one on another machine, restart node %1$d with an address that it can reach: \
-                millrace start --data %s --listen HOST:9092""".formatted(id, address, data);
+    private void warnOfLoopback(int id, String address) {
+        note("node %d has the address %s, which only this machine can reach: the command adds a node on this machine"
+                .formatted(id, address));
+        noteWithCommand(("  to add one on another machine, restart node %d with an address that it can reach:"
+                        + " millrace start --data %s --listen HOST:9092")
+                .formatted(id, shellWord(data.toString())));
     }
 }

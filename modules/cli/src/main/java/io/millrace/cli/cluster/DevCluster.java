@@ -1,5 +1,7 @@
 package io.millrace.cli.cluster;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
@@ -24,6 +26,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.ApiException;
@@ -221,14 +224,20 @@ public final class DevCluster extends CliCommand {
     private void printLine(DevNode node, String line) {
         var prefix = "node " + node.number() + " |";
         int colour = COLOURS[node.number() % COLOURS.length];
-        note((context().supportsStyle() ? "\u001b[%dm%s\u001b[0m".formatted(colour, prefix) : prefix) + " " + line);
+        context()
+                .err()
+                .println((context().supportsStyle() ? "\u001b[%dm%s\u001b[0m".formatted(colour, prefix) : prefix) + " "
+                        + line); // the node has made it printable
     }
 
     private void reportExit(DevNode node, int code) {
         if (isStopping) return;
         printLine(node, "exited with code " + code);
         if (!node.ready().isDone()) return;
-        var hint = "start it again with: millrace " + String.join(" ", node.startArguments());
+        var hint = "start it again with: millrace "
+                + node.startArguments().stream()
+                        .map(word -> word.startsWith("--") ? word : shellWord(word))
+                        .collect(Collectors.joining(" "));
         printLine(node, context().replaceProgramName(hint));
     }
 

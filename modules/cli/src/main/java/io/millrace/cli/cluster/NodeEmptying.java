@@ -1,5 +1,7 @@
 package io.millrace.cli.cluster;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
@@ -172,7 +174,7 @@ final class NodeEmptying {
                 "node %d still has %s%s: without a leader, there is nothing to copy from; all other partitions have moved"
                         .formatted(node.id(), first, isOne ? "" : " and %d more".formatted(offline.size() - 1)),
                 "start the nodes with their records, or give these up, then repeat this command: millrace topic recover-partition "
-                        + (isOne ? first.topic() + " " + first.partition() : "--all"));
+                        + (isOne ? shellWord(first.topic()) + " " + first.partition() : "--all"));
     }
 
     private static String describe(NodeContents left) {

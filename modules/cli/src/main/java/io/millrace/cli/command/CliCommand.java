@@ -34,7 +34,13 @@ public abstract class CliCommand implements Callable<Integer> {
     /// the output before it.
     public final void note(String line) {
         out().flush();
-        context().err().println(line);
+        context().note(line);
+    }
+
+    /// Prints a text with several lines, such as a schema. A file or a pipe gets it unchanged, apart from its end.
+    public final void printDocument(String text) {
+        if (!context().isOutputTerminal()) out().print(text.stripTrailing() + "\n");
+        else text.stripTrailing().replace("\t", "    ").lines().forEach(out()::println);
     }
 
     /// Like [#note], for text that contains a `millrace` command line. The program is named as the user called it.

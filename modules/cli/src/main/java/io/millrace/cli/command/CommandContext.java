@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.model.NameText;
 import io.millrace.model.system.StandardStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -58,6 +59,11 @@ public record CommandContext(
     /// A copy whose streams count as a terminal.
     public CommandContext onTerminal() {
         return new CommandContext(in, out, err, environment, programName, true, true);
+    }
+
+    /// Prints one line to standard error, as [NameText#printable] writes it.
+    public void note(String line) {
+        err.println(NameText.printable(line));
     }
 
     /// Whether the user can be asked for confirmation: input and output are terminals.

@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.model.NameText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -53,7 +54,7 @@ public sealed class Confirmation permits LossConfirmation {
     /// Returns if the answer is yes.
     final void ask(CommandContext context, String question) throws CommandException, IOException {
         context.out().flush();
-        context.err().print(question + " [y/N] ");
+        context.err().print(NameText.printable(question) + " [y/N] ");
         context.err().flush();
         if (answers == null) answers = new BufferedReader(new InputStreamReader(context.in(), StandardCharsets.UTF_8));
         var answer = answers.readLine();

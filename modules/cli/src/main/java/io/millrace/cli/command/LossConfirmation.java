@@ -83,8 +83,8 @@ public final class LossConfirmation extends Confirmation {
             consent = consent.plus(costs);
             costs = current.call();
             if (consent.covers(costs)) return;
-            context.err().println("the loss has grown since the question:");
-            costs.lines().forEach(context.err()::println);
+            context.note("the loss has grown since the question:");
+            costs.lines().forEach(context::note);
         }
     }
 

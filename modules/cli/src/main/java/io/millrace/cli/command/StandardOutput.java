@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.model.NameText;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -60,11 +61,13 @@ public final class StandardOutput {
         }
     }
 
-    public void println(String text) {
-        print(text);
+    /// Prints exactly one line, as [NameText#printable] writes it, so that it can have any name.
+    public void println(String line) {
+        print(NameText.printable(line));
         print("\n");
     }
 
+    /// Prints data unchanged, such as a record.
     public void print(String text) {
         write(text.getBytes(StandardCharsets.UTF_8));
     }

@@ -1,7 +1,9 @@
 package io.millrace.cli.command;
 
+import io.millrace.model.NameText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Prints rows under headings, in aligned columns two spaces apart. Columns of numbers are aligned right.
@@ -23,7 +25,7 @@ public final class Table {
             throw new IllegalArgumentException(cells.length + " cells under " + headings.size() + " headings");
         }
         var row = new ArrayList<Object>();
-        for (var cell : cells) row.add(cell == null ? "-" : cell);
+        for (var cell : cells) row.add(cell instanceof Number ? cell : NameText.printable(Objects.toString(cell, "-")));
         rows.add(row);
         return this;
     }
@@ -45,7 +47,7 @@ public final class Table {
                                     || row.get(column).equals("?"));
         }
         var head = formatRow(headings, widths, rightAligned);
-        out.println(style ? BOLD + head + RESET : head);
+        out.print((style ? BOLD + head + RESET : head) + "\n");
         for (var row : rows) out.println(formatRow(row, widths, rightAligned));
     }
 

@@ -1,7 +1,7 @@
 package io.millrace.cli.command;
 
 import io.millrace.config.SpellingSuggestion;
-import io.millrace.model.access.MissingRight;
+import io.millrace.model.NameText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +42,10 @@ final class VerbFirst {
                         verb, family.get().subcommands().keySet()))
                 .map(ours -> Stream.concat(
                                 Stream.of(family.get().name(), ours),
-                                rest.stream().map(MissingRight::quote))
+                                rest.stream()
+                                        .map(word -> word.matches("--?[a-z-]+(=[\\w.,:=-]*)?")
+                                                ? word
+                                                : NameText.shellWord(word)))
                         .collect(Collectors.joining(" ", "did you mean: ", "?")));
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.cli.config;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
@@ -108,7 +110,9 @@ final class ConfigImport extends CliCommand {
         for (var problem : imported.problems()) note("a node would not start: " + problem);
         if (out == null) note("nothing is written without --out FILE");
         else if (!imported.problems().isEmpty()) note("wrote " + out);
-        else noteWithCommand("wrote " + out + "; start a node with: millrace start --config " + out);
+        else
+            noteWithCommand(
+                    "wrote " + out + "; start a node with: millrace start --config " + shellWord(out.toString()));
     }
 
     private static long count(KafkaConfigImport imported, Outcome outcome) {

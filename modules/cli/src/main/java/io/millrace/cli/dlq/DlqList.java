@@ -113,7 +113,7 @@ final class DlqList extends DlqCommand {
     }
 
     private static String oneLine(String text) {
-        var line = text.replaceAll("\\p{Cntrl}+", " ").strip();
+        var line = text.replaceAll("\\s+", " ").strip();
         return line.length() <= MAX_REASON_LENGTH ? line : line.substring(0, MAX_REASON_LENGTH - 3) + "...";
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.cli.dlq;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
@@ -131,10 +133,14 @@ final class DlqRedrive extends DlqCommand {
         if (result.withoutContent() > 0)
             note(CountFormat.format(result.withoutContent(), "dead letter")
                     + " left out: without a copy of the record, which cannot be read at its source, or is deleted");
-        var command = "millrace dlq redrive " + topic + (to == null ? "" : " --to " + to);
+        var command = "millrace dlq redrive " + shellWord(topic) + (to == null ? "" : " --to " + to);
         result.unconfirmed()
                 .forEach((source, left) -> note("%s left out: %s. To send them anyway: %s --source %s --trust-headers"
-                        .formatted(CountFormat.format(left.records(), "dead letter"), left.reason(), command, source)));
+                        .formatted(
+                                CountFormat.format(left.records(), "dead letter"),
+                                left.reason(),
+                                command,
+                                shellWord(source))));
     }
 
     private void noteFailures(Redrive.Result result) {

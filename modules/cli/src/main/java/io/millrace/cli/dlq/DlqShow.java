@@ -1,5 +1,7 @@
 package io.millrace.cli.dlq;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
@@ -54,7 +56,8 @@ final class DlqShow extends DlqCommand {
         var found = listing.letters();
         if (found.isEmpty())
             throw CommandException.notFound(
-                    "%s has no record at %s".formatted(topic, place), "see them with: millrace dlq list " + topic);
+                    "%s has no record at %s".formatted(topic, place),
+                    "see them with: millrace dlq list " + shellWord(topic));
         if (!knowsState) note("you may not see whether the record was sent back");
         if (json) printJson(found.getFirst());
         else printText(found.getFirst());

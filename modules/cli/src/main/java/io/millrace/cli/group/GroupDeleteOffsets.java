@@ -1,5 +1,7 @@
 package io.millrace.cli.group;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.LossConfirmation;
@@ -46,7 +48,7 @@ final class GroupDeleteOffsets extends SingleGroupCommand {
         if (deletions.isEmpty()) {
             throw CommandException.notFound(
                     "group %s has no committed offsets in the selected partitions".formatted(group),
-                    "see: millrace group describe " + group);
+                    "see: millrace group describe " + shellWord(group));
         }
         var plan = offsets.plan(deletions);
         var deletedFrom = TopicQueries.formatPartitions(

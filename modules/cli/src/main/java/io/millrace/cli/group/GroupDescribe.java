@@ -1,5 +1,7 @@
 package io.millrace.cli.group;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.StallOutput;
@@ -81,10 +83,11 @@ final class GroupDescribe extends SingleGroupCommand {
     }
 
     private void warnOfOpenTransaction(TopicPartition partition) {
-        noteWithCommand(
-                """
-                %s, partition %d: the next record is in an open transaction; read_committed consumers wait until it ends
-                  find its producer with: millrace txn producers %s --partition %d""".formatted(partition.topic(), partition.partition(), partition.topic(), partition.partition()));
+
+        note("%s, partition %d: the next record is in an open transaction; read_committed consumers wait until it ends"
+                .formatted(partition.topic(), partition.partition()));
+        noteWithCommand("  find its producer with: millrace txn producers %s --partition %d"
+                .formatted(shellWord(partition.topic()), partition.partition()));
     }
 
     private void printJson(GroupDescription description, List<GroupLag> lags, List<QueueStall> stalls) {

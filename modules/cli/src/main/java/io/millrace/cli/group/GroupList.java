@@ -1,5 +1,7 @@
 package io.millrace.cli.group;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
@@ -75,7 +77,7 @@ final class GroupList extends AdminCommand {
         return Optional.of(CommandException.failed(
                 "some groups are unavailable: %d of %s of %s without a leader"
                         .formatted(withoutLeader, CountFormat.format(partitions.size(), "partition"), name),
-                "start the nodes that have their replicas; see: millrace topic describe " + name));
+                "start the nodes that have their replicas; see: millrace topic describe " + shellWord(name)));
     }
 
     private void printGroups(List<ListedGroup> groups, Map<String, Integer> members) {

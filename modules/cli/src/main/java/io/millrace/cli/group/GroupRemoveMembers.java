@@ -1,5 +1,7 @@
 package io.millrace.cli.group;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
@@ -47,7 +49,8 @@ final class GroupRemoveMembers extends SingleGroupCommand {
     public void validate() throws CommandException {
         if (instances.isEmpty() != all) {
             throw CommandException.usage(
-                    "name the members to remove: INSTANCE..., or --all", "see: millrace group describe " + group);
+                    "name the members to remove: INSTANCE..., or --all",
+                    "see: millrace group describe " + shellWord(group));
         }
     }
 
@@ -82,7 +85,7 @@ final class GroupRemoveMembers extends SingleGroupCommand {
                     .findAny()
                     .orElseThrow(() -> CommandException.notFound(
                             "group %s has no member with group.instance.id %s".formatted(group, instance),
-                            "see: millrace group describe " + group)));
+                            "see: millrace group describe " + shellWord(group))));
         }
         return selected;
     }

@@ -1,5 +1,7 @@
 package io.millrace.cli.group;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
@@ -137,7 +139,7 @@ final class GroupResetOffsets extends SingleGroupCommand {
                 var memberCount = CountFormat.format(description.members().size(), "member");
                 throw CommandException.failed(
                         "group %s is %s with %s".formatted(group, formatState(description.state()), memberCount),
-                        "stop its members first; see: millrace group describe " + group);
+                        "stop its members first; see: millrace group describe " + shellWord(group));
             }
             return Optional.of(GroupType.parse(description.type()));
         } catch (ClientException failure) {
@@ -208,6 +210,9 @@ final class GroupResetOffsets extends SingleGroupCommand {
         if (!execute) note("nothing was changed; add --execute to apply this");
         else if (plan.steps().isEmpty()) note("nothing was changed: the group already has these offsets");
         else if (backup == null) note("the group already has these offsets; the reset accepts its loss of records");
-        else noteWithCommand("changed the offsets of %s\n  %s".formatted(group, OffsetBackups.undoHint(group)));
+        else {
+            note("changed the offsets of " + group);
+            noteWithCommand("  " + OffsetBackups.undoHint(group));
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.cli.group;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandContext;
 import io.millrace.cli.command.CommandException;
@@ -85,7 +87,7 @@ final class OffsetBackups {
 
     /// The hint that is printed after a change.
     static String undoHint(String group) {
-        return "undo this with: millrace group reset-offsets " + group + " --undo --execute";
+        return "undo this with: millrace group reset-offsets " + shellWord(group) + " --undo --execute";
     }
 
     /// Saves the previous offsets of `moves`, then applies them with `change`. Returns the file.

@@ -1,5 +1,7 @@
 package io.millrace.cli.group;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
@@ -31,7 +33,7 @@ abstract class SingleGroupCommand extends AdminCommand {
         if (e.is(Errors.GROUP_ID_NOT_FOUND))
             return CommandException.notFound("group " + group + " does not exist", "see: millrace group list");
         if (!e.is(Errors.NON_EMPTY_GROUP) && !e.is(Errors.GROUP_SUBSCRIBED_TO_TOPIC)) return e;
-        var hint = "stop them first; see: millrace group describe " + group;
+        var hint = "stop them first; see: millrace group describe " + shellWord(group);
         return CommandException.failed(e.failure().detail(), hint, e);
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.cli.logs;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.CommandException;
@@ -76,7 +78,8 @@ final class LogVerify extends CliCommand {
         if (file.getFileName().toString().endsWith(".log")) return file;
         throw CommandException.usage(
                 file + " is not a log segment",
-                "name a .log file or a directory; print other files with: millrace log dump " + file);
+                "name a .log file or a directory; print other files with: millrace log dump "
+                        + shellWord(file.toString()));
     }
 
     private PartitionCheck.Result check(PartitionDir partition, List<Finding> all)

@@ -1,5 +1,7 @@
 package io.millrace.cli.query;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
@@ -73,7 +75,7 @@ public final class ConfigTarget {
         if (!names.contains(key)) return unknownSetting(resource, key, names);
         return CommandException.notFound(
                 key + " is not set for " + format(resource) + "; the default holds",
-                "or the value a broker was started with; see: millrace config get " + key + " --broker ID");
+                "or the value a broker was started with; see: millrace config get " + shellWord(key) + " --broker ID");
     }
 
     /// The error for a setting that does not exist for `resource`.

@@ -1,5 +1,7 @@
 package io.millrace.cli.query;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.client.RequestSender;
@@ -63,7 +65,7 @@ public final class TopicQueries {
     ///
     /// @param known the topics that do exist
     static CommandException notFoundForProduce(String name, Collection<String> known) {
-        return notFound(name, known, "create it with: millrace topic create " + name);
+        return notFound(name, known, "create it with: millrace topic create " + shellWord(name));
     }
 
     /// @param defaultHint what to do if no other topic has a similar name
@@ -96,7 +98,7 @@ public final class TopicQueries {
         return CommandException.notFound(
                 "topic %s has no partition %d; it has %s, %s"
                         .formatted(name, partition, CountFormat.format(count, "partition"), numbers),
-                "see them with: millrace topic describe " + name);
+                "see them with: millrace topic describe " + shellWord(name));
     }
 
     /// The names of all topics but the internal topics.

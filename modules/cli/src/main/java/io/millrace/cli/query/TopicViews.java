@@ -1,5 +1,7 @@
 package io.millrace.cli.query;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.topic.ViewDefinition;
@@ -19,7 +21,7 @@ public final class TopicViews {
                 ? CommandException.failed("not possible for internal topic " + name, null, refused)
                 : CommandException.failed(
                         name + " is a view: its records are in " + view.source(),
-                        next.formatted(view.source()),
+                        next.formatted(shellWord(view.source())),
                         refused);
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.cli.queue;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
@@ -93,10 +95,10 @@ final class QueueCreate extends QueueCommand {
 
     private void printUsage(String source) {
         out().println("");
-        if (topic == null) printCommand("send:     millrace produce %s 'a job'".formatted(source));
-        printCommand("look:     millrace consume %s --max 10".formatted(source));
-        printCommand(
-                "work:     millrace consume %s --share-group %s --follow --exec 'cat; echo'".formatted(source, name));
+        if (topic == null) printCommand("send:     millrace produce %s 'a job'".formatted(shellWord(source)));
+        printCommand("look:     millrace consume %s --max 10".formatted(shellWord(source)));
+        printCommand("work:     millrace consume %s --share-group %s --follow --exec 'cat; echo'"
+                .formatted(shellWord(source), shellWord(name)));
         var body = source.equals(name) ? "{}" : "{\"topics\": [\"%s\"]}".formatted(source);
         out().println("          or over HTTP: POST /api/v1/share-groups/%s/receive with %s".formatted(name, body));
     }

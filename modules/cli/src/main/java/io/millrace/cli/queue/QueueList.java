@@ -1,6 +1,7 @@
 package io.millrace.cli.queue;
 
 import static io.millrace.cli.queue.QueueText.known;
+import static io.millrace.model.NameText.shellWord;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
@@ -53,6 +54,6 @@ final class QueueList extends AdminCommand {
         for (var queue : queues)
             for (var stall : queue.stalls())
                 noteWithCommand("%s is held up because %s; see: millrace queue describe %s"
-                        .formatted(queue.name(), stall.reason().cause(), queue.name()));
+                        .formatted(queue.name(), stall.reason().cause(), shellWord(queue.name())));
     }
 }

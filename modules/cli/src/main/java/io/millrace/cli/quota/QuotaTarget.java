@@ -1,11 +1,12 @@
 package io.millrace.cli.quota;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.acl.AclArguments;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.query.UnknownNames;
 import io.millrace.client.RequestSender;
 import io.millrace.client.security.Quotas;
-import io.millrace.model.access.MissingRight;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,9 +74,8 @@ final class QuotaTarget {
     String removalCommand(String userName, Collection<String> quotas) {
         var client = "";
         if (isDefaultClientId) client = " --default-client-id";
-        else if (clientId != null) client = " --client-id " + MissingRight.quote(clientId);
-        return "millrace quota remove %s --user %s%s"
-                .formatted(String.join(" ", quotas), MissingRight.quote(userName), client);
+        else if (clientId != null) client = " --client-id " + shellWord(clientId);
+        return "millrace quota remove %s --user %s%s".formatted(String.join(" ", quotas), shellWord(userName), client);
     }
 
     private static void requireOne(String option, @Nullable String name, boolean isDefault) throws CommandException {

@@ -29,9 +29,7 @@ record ReportLine(Result result, String kind, String name, String detail) {
 
     /// Names in RabbitMQ may have any characters, also those that control a terminal.
     String text() {
-        return "%-7s  %s: %s"
-                .formatted(result.word(), (kind + " " + name).strip(), detail)
-                .replaceAll("\\p{Cc}", "?");
+        return "%-7s  %s: %s".formatted(result.word(), (kind + " " + name).strip(), detail);
     }
 
     Map<String, @Nullable Object> toJson() {

@@ -1,5 +1,7 @@
 package io.millrace.cli.records;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.ClientSettings;
 import io.millrace.cli.command.ClusterAdmin;
@@ -288,7 +290,8 @@ public final class Consume extends CliCommand {
         return new CommandException(
                 explain(thrown).exitCode(),
                 "group %s is a %s group".formatted(name, isShared ? "share" : "consumer"),
-                "read with it: millrace consume %s --%s %s".formatted(topic, isShared ? "share-group" : "group", name),
+                "read with it: millrace consume %s --%s %s"
+                        .formatted(shellWord(topic), isShared ? "share-group" : "group", shellWord(name)),
                 thrown);
     }
 
@@ -370,7 +373,7 @@ public final class Consume extends CliCommand {
         if (exec != null && shareGroup == null)
             throw CommandException.usage(
                     "--exec needs --share-group, which can retry a single record",
-                    "for a queue: millrace consume %s --share-group %s --exec COMMAND".formatted(topic, topic));
+                    "for a queue: millrace consume %s --share-group %1$s --exec COMMAND".formatted(shellWord(topic)));
         if (shareGroup != null) validateShared(shareGroup);
         if (group == null) return;
         if (group.isBlank()) throw CommandException.usage("--group is empty");
@@ -380,8 +383,8 @@ public final class Consume extends CliCommand {
         if (begin instanceof TopicPosition.At || begin instanceof TopicPosition.Last) {
             throw CommandException.usage(
                     "with --group, --from takes only earliest, latest or a time: it continues from committed offsets",
-                    "move the offsets with: millrace group reset-offsets " + group + " --topic " + topic
-                            + " --to PLACE --execute");
+                    "move the offsets with: millrace group reset-offsets " + shellWord(group) + " --topic "
+                            + shellWord(topic) + " --to PLACE --execute");
         }
     }
 
@@ -394,12 +397,14 @@ public final class Consume extends CliCommand {
         if (isolation != null)
             throw CommandException.usage(
                     "the isolation level of a share group is a setting",
-                    "change it with: millrace config set share.isolation.level=read_committed --group " + name);
+                    "change it with: millrace config set share.isolation.level=read_committed --group "
+                            + shellWord(name));
         if (from != null)
             throw CommandException.usage(
                     "where a share group begins is a setting",
                     "before its first member joins, type: millrace config set share.auto.offset.reset=earliest --group "
-                            + name + "; later: millrace group reset-offsets " + name + " --to PLACE --execute");
+                            + shellWord(name) + "; later: millrace group reset-offsets " + shellWord(name)
+                            + " --to PLACE --execute");
     }
 
     /// The value of `auto.offset.reset`: where a group without committed offsets starts.

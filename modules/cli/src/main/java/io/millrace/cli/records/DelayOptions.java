@@ -1,5 +1,7 @@
 package io.millrace.cli.records;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.client.ClientException;
@@ -83,6 +85,7 @@ public final class DelayOptions {
         if (Setting.policy(settings).allowsDelays()) return;
         throw CommandException.failed(
                 "topic " + topic + " does not delay records",
-                "millrace topic alter " + topic + " --config " + TopicSettings.DELIVERY_DELAY.name() + "=on");
+                "millrace topic alter " + shellWord(topic) + " --config " + TopicSettings.DELIVERY_DELAY.name()
+                        + "=on");
     }
 }

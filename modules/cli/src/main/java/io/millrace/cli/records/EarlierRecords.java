@@ -1,5 +1,7 @@
 package io.millrace.cli.records;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.group.GroupOffsets;
@@ -78,6 +80,6 @@ final class EarlierRecords {
                 "group %s is new, so it gets only records that are written to %s from now on".formatted(group, topic));
         notes.accept(("  for the earlier ones, stop its members, then type: millrace group reset-offsets %s --topic %s"
                         + " --to earliest --execute")
-                .formatted(group, topic));
+                .formatted(shellWord(group), shellWord(topic)));
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.cli.records;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
@@ -50,6 +52,7 @@ record PlannedTopic(String name, TopicDefaults defaults) {
 
     private CommandException unfit(int exitCode, String flaw, String options) {
         var message = "topic %s does not exist, and a new topic %s".formatted(name, flaw);
-        return new CommandException(exitCode, message, "millrace topic create %s %s".formatted(name, options));
+        return new CommandException(
+                exitCode, message, "millrace topic create %s %s".formatted(shellWord(name), options));
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.cli.records;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import java.util.Optional;
@@ -42,11 +44,11 @@ record UnreadableOffsets(TopicPartition partition, long first, long end, boolean
         var offsets = end - first > 1 ? "offsets %d to %d".formatted(first, end - 1) : "offset " + first;
         var message = "%s of %s, partition %d, cannot be read: %s"
                 .formatted(offsets, partition.topic(), partition.partition(), reason(thrown) + untriedOffsets());
-        var arguments = " %s --partition %d ".formatted(partition.topic(), partition.partition());
+        var arguments = " %s --partition %d ".formatted(shellWord(partition.topic()), partition.partition());
         var hint = group == null
                 ? "continue after that with: millrace consume" + arguments + "--from " + end
                 : "continue after that with: millrace group reset-offsets %s --topic%s--to %d --execute"
-                        .formatted(group, arguments, end);
+                        .formatted(shellWord(group), arguments, end);
         return CommandException.failed(message, hint, thrown);
     }
 

@@ -49,8 +49,7 @@ final class SchemaShow extends AdminCommand {
         try (var connection = registry.connect(context(), admin())) {
             var found = connection.get(path);
             if (json) print(found);
-            else if (found instanceof Map<?, ?> schema)
-                out().println(String.valueOf(schema.get("schema")).stripTrailing());
+            else if (found instanceof Map<?, ?> schema) printDocument(String.valueOf(schema.get("schema")));
         }
         return ExitCode.OK;
     }

@@ -92,7 +92,7 @@ final class DelayedList extends DelayedCommand {
 
     private static String cell(@Nullable ByteBuffer bytes) {
         if (bytes == null) return "-";
-        var text = UTF_8.decode(bytes.duplicate()).toString().replaceAll("\\p{Cc}", " ");
+        var text = UTF_8.decode(bytes.duplicate()).toString();
         return text.length() <= MAX_CELL_CHARS ? text : text.substring(0, MAX_CELL_CHARS) + "...";
     }
 

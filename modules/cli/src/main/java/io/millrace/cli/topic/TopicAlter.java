@@ -1,5 +1,7 @@
 package io.millrace.cli.topic;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
@@ -148,7 +150,7 @@ final class TopicAlter extends AdminCommand {
             if (System.nanoTime() - deadlineNs > 0)
                 throw CommandException.failed(
                         "the replicas of " + name + " are not complete yet: " + progress,
-                        "the copying goes on; see: millrace topic describe " + name);
+                        "the copying goes on; see: millrace topic describe " + shellWord(name));
             if (!progress.equals(reported)) note("waiting: " + progress);
             reported = progress;
             LockSupport.parkNanos(POLL_INTERVAL_NS);

@@ -1,5 +1,7 @@
 package io.millrace.cli.topic;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
@@ -86,7 +88,7 @@ final class TopicCreate extends AdminCommand {
         } catch (ClientException e) {
             if (!e.is(Errors.TOPIC_ALREADY_EXISTS)) throw e;
             if (!ifNotExists) {
-                var hint = "see it with: millrace topic describe " + name + "   (or add --if-not-exists)";
+                var hint = "see it with: millrace topic describe " + shellWord(name) + "   (or add --if-not-exists)";
                 throw CommandException.failed("topic " + name + " exists already", hint, e);
             }
             created = false;
@@ -125,7 +127,8 @@ final class TopicCreate extends AdminCommand {
             if (System.nanoTime() - deadlineNs > 0) {
                 var message = "topic " + name + " exists, but some of its partitions have no leader after "
                         + DurationFormat.formatSeconds(connectionOptions.timeout());
-                throw new CommandException(ExitCode.UNREACHABLE, message, "see: millrace topic describe " + name);
+                throw new CommandException(
+                        ExitCode.UNREACHABLE, message, "see: millrace topic describe " + shellWord(name));
             }
             LockSupport.parkNanos(POLL_INTERVAL_NS);
         }

@@ -1,5 +1,7 @@
 package io.millrace.cli.topic;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
@@ -132,10 +134,12 @@ final class TopicDelete extends AdminCommand {
         deletion.views()
                 .forEach((name, view) -> out().println("deleted %s, a view of %s".formatted(name, view.source())));
         result.erased().forEach(name -> out().println("erased " + name));
-        result.keptUntil().forEach((name, until) -> note("""
-                the object store keeps the records of %1$s until %2$s at least
-                  to undo the deletion: millrace topic restore %1$s
-                  to erase them now:    millrace topic delete %1$s --erase-only""".formatted(name, until.truncatedTo(ChronoUnit.SECONDS))));
+        result.keptUntil().forEach((name, until) -> {
+            note("the object store keeps the records of %s until %s at least"
+                    .formatted(name, until.truncatedTo(ChronoUnit.SECONDS)));
+            note("  to undo the deletion: millrace topic restore " + shellWord(name));
+            note("  to erase them now:    millrace topic delete " + shellWord(name) + " --erase-only");
+        });
     }
 
     /// A producer asks for its topic again and again, and that creates it. Commands and HTTP are left out: they

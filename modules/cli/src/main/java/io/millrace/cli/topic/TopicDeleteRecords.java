@@ -1,5 +1,7 @@
 package io.millrace.cli.topic;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DryRun;
@@ -141,7 +143,7 @@ final class TopicDeleteRecords extends AdminCommand {
         return CommandException.failed(
                 "the records of %s cannot be deleted: its cleanup.policy is compact, without delete".formatted(name),
                 "produce a tombstone for each key to delete (--format json, \"value\":null), or allow deletion with:"
-                        + " millrace config set cleanup.policy=compact,delete --topic " + name,
+                        + " millrace config set cleanup.policy=compact,delete --topic " + shellWord(name),
                 refused);
     }
 }

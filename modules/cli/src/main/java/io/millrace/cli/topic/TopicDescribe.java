@@ -1,5 +1,7 @@
 package io.millrace.cli.topic;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CountFormat;
@@ -110,7 +112,7 @@ final class TopicDescribe extends AdminCommand {
         } else {
             printText(topic, rows, moves, held, differing);
             for (var conflict : writers.conflicts())
-                out().println("\n%s\n  %s".formatted(conflict.summary(), conflict.fix()));
+                List.of("", conflict.summary(), "  " + conflict.fix()).forEach(out()::println);
             if (!held.isEmpty() && isUnlimited(settings)) warnOfUnlimitedRetention(held);
         }
         return ExitCode.OK;
@@ -135,9 +137,9 @@ final class TopicDescribe extends AdminCommand {
 
     private void warnOfUnlimitedRetention(List<HeldRecords> held) {
         out().flush();
-        noteWithCommand("""
-                warning: records are kept until %s has consumed them: retention.ms and retention.bytes set no limit
-                  set one with: millrace config set retention.ms=604800000 --topic %s""".formatted(held.getFirst().group(), name));
+        note("warning: records are kept until %s has consumed them: retention.ms and retention.bytes set no limit"
+                .formatted(held.getFirst().group()));
+        noteWithCommand("  set one with: millrace config set retention.ms=604800000 --topic " + shellWord(name));
     }
 
     private void printText(

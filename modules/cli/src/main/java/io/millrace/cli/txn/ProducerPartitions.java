@@ -1,5 +1,7 @@
 package io.millrace.cli.txn;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.topic.TopicMetadata;
@@ -34,7 +36,7 @@ record ProducerPartitions(List<TopicPartition> withLeader, Optional<String> note
         if (!withLeader.isEmpty()) return new ProducerPartitions(withLeader, Optional.of("left out: " + problem));
         throw CommandException.failed(
                 problem + ", and only a leader knows its producers",
-                "start the nodes with the replicas first; see: millrace topic describe " + topic.name());
+                "start the nodes with the replicas first; see: millrace topic describe " + shellWord(topic.name()));
     }
 
     private static String describeMissingLeaders(String topic, List<Integer> partitions) {

@@ -1,5 +1,7 @@
 package io.millrace.cli.txn;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
@@ -63,7 +65,7 @@ final class TxnAbort extends AdminCommand {
         if (Transaction.find(kafka(), topic).isEmpty()) return;
         throw CommandException.notFound(
                 topic + " is a transactional id, not a topic",
-                "abort its transaction with: millrace txn fence " + topic);
+                "abort its transaction with: millrace txn fence " + shellWord(topic));
     }
 
     private CommandException noneHangingError(List<TopicPartition> chosen) throws Exception {
@@ -76,9 +78,10 @@ final class TxnAbort extends AdminCommand {
                 .limit(MAX_NAMED_IDS)
                 .toList();
         if (ids.isEmpty())
-            return CommandException.notFound("no hanging transactions found", "see: millrace txn producers " + topic);
+            return CommandException.notFound(
+                    "no hanging transactions found", "see: millrace txn producers " + shellWord(topic));
         return CommandException.notFound(
                 "no hanging transactions found; ongoing: " + String.join(", ", ids),
-                "fence the producer and abort its transaction with: millrace txn fence " + ids.getFirst());
+                "fence the producer and abort its transaction with: millrace txn fence " + shellWord(ids.getFirst()));
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.cli.txn;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
@@ -55,7 +57,7 @@ final class TxnHanging extends AdminCommand {
                 .map(transaction -> transaction.partition().topic())
                 .distinct()
                 .toList()) {
-            noteWithCommand("abort them with: millrace txn abort " + topic);
+            noteWithCommand("abort them with: millrace txn abort " + shellWord(topic));
         }
         return exit;
     }

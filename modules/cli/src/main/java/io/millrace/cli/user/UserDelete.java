@@ -1,5 +1,7 @@
 package io.millrace.cli.user;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
@@ -12,7 +14,6 @@ import io.millrace.client.security.TenantRights;
 import io.millrace.client.security.Users;
 import io.millrace.json.Json;
 import io.millrace.model.access.Acl;
-import io.millrace.model.access.MissingRight;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -64,6 +65,6 @@ final class UserDelete extends AdminCommand {
             remaining.removeAll(TenantRights.acls(name, prefix));
         if (remaining.isEmpty()) return List.of();
         return List.of("%s of %s will stay, and apply to a new user of that name; see: millrace acl list --user %s"
-                .formatted(CountFormat.format(remaining.size(), "ACL"), name, MissingRight.quote(name)));
+                .formatted(CountFormat.format(remaining.size(), "ACL"), name, shellWord(name)));
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.cli.view;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DryRun;
@@ -66,7 +68,7 @@ final class ViewCreate extends AdminCommand {
             if (!ifNotExists || !isSame)
                 throw CommandException.failed(
                         name + " exists already" + (ifNotExists ? ", and is not this view" : ""),
-                        "see it with: millrace topic describe " + name,
+                        "see it with: millrace topic describe " + shellWord(name),
                         e);
             isCreated = false;
         }

@@ -4,9 +4,9 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
+import io.millrace.client.plan.BatchStep;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Plan;
-import io.millrace.client.plan.Step;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.model.access.Operation;
@@ -26,7 +26,7 @@ import org.apache.kafka.common.requests.ElectLeadersResponse;
 /// Makes the first replica of partitions their leader again. A partition keeps its leader if that is not possible.
 ///
 /// @param leaders the preferred leader of each partition
-public record ElectPreferredLeaders(Map<TopicPartition, Integer> leaders) implements Step {
+public record ElectPreferredLeaders(Map<TopicPartition, Integer> leaders) implements BatchStep {
 
     /// For the partitions that have another leader or none.
     ///
@@ -45,8 +45,8 @@ public record ElectPreferredLeaders(Map<TopicPartition, Integer> leaders) implem
     }
 
     @Override
-    public String description() {
-        return Step.lines("elect the preferred leader of ", List.copyOf(leaders.keySet()));
+    public List<String> descriptions() {
+        return BatchStep.lines("elect the preferred leader of ", List.copyOf(leaders.keySet()));
     }
 
     @Override

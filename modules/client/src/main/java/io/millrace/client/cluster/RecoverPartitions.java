@@ -5,10 +5,10 @@ import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.NodeMessages;
 import io.millrace.client.RequestSender;
+import io.millrace.client.plan.BatchStep;
 import io.millrace.client.plan.Cost;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
-import io.millrace.client.plan.Step;
 import io.millrace.model.access.Operation;
 import io.millrace.wire.PartitionRecoveryField;
 import java.io.IOException;
@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 /// is up leads; a partition without such a replica starts over on other nodes.
 ///
 /// @param partitions null for all, also those that the client may not see
-public record RecoverPartitions(@Nullable List<TopicPartition> partitions) implements Step {
+public record RecoverPartitions(@Nullable List<TopicPartition> partitions) implements BatchStep {
 
     /// The controller first asks the nodes for their replicas.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Override
-    public String description() {
-        return Step.lines(
+    public List<String> descriptions() {
+        return BatchStep.lines(
                 "recover, unless it has a leader: ", partitions == null ? List.of("every partition") : partitions);
     }
 

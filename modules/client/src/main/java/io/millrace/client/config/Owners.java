@@ -8,7 +8,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.operation.OwnerChangeOperation;
 import io.millrace.client.operation.OwnerQueryOperation;
-import io.millrace.client.plan.Step;
+import io.millrace.client.plan.BatchStep;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.owner.OwnerChange;
 import io.millrace.model.owner.Ownership;
@@ -44,8 +44,8 @@ public final class Owners {
 
     /// Changes owners. The objects must exist when the step runs.
     ///
-    /// @param description empty if the changes are a part of other steps
-    public record Change(String description, List<OwnerChange> changes) implements Step {
+    /// @param descriptions empty if the changes are a part of other steps
+    public record Change(List<String> descriptions, List<OwnerChange> changes) implements BatchStep {
 
         @Override
         public void validate(RequestSender kafka) throws IOException, InterruptedException {

@@ -15,7 +15,7 @@ import io.millrace.client.topic.KeyWriters;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.config.GroupSettings;
-import io.millrace.model.activity.ClientIdentity;
+import io.millrace.model.NameText;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
 import io.millrace.model.activity.KeyReport;
@@ -131,7 +131,7 @@ final class OrderLimits {
                 .anyMatch(partition -> partition.topic().equals(read));
         if (!isReading && !hasOffsets) return;
         var settings = Setting.of(kafka, ConfigResource.Type.GROUP, name).orElse(List.of());
-        var shown = ClientIdentity.printable(name, Integer.MAX_VALUE);
+        var shown = NameText.printable(name);
         if (Setting.valueIn(settings, GroupSettings.SPLIT_WAIT).equals("false"))
             add("not kept for group %s, which has split.wait=false".formatted(shown), 1L);
         else if (!hasOffsets && !group.isShared())

@@ -6,24 +6,23 @@ import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Subject;
 import io.millrace.client.group.GroupDescription.Member;
+import io.millrace.client.plan.BatchStep;
 import io.millrace.client.plan.Permission;
-import io.millrace.client.plan.Step;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Removes members from a group, unless they have left already.
-public record RemoveMembers(String group, List<Member> members) implements Step {
+public record RemoveMembers(String group, List<Member> members) implements BatchStep {
 
     @Override
-    public String description() {
+    public List<String> descriptions() {
         return members.stream()
                 .map(member -> "remove member %s from group %s".formatted(member.memberId(), group))
-                .collect(Collectors.joining("\n"));
+                .toList();
     }
 
     @Override

@@ -5,18 +5,18 @@ import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Subject;
+import io.millrace.client.plan.BatchStep;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
-import io.millrace.client.plan.Step;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.model.access.Operation;
 import io.millrace.model.metrics.ClientState;
 import io.millrace.wire.PrivateTag;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -36,7 +36,7 @@ import org.apache.kafka.common.requests.OffsetCommitResponse;
 
 /// Sets offsets of a group without members, all in one request. Creates the group if it does not exist.
 public record SetOffsets(String group, boolean isShared, Map<TopicPartition, OffsetAndMetadata> offsets)
-        implements Step {
+        implements BatchStep {
 
     /// For a share group in one topic.
     public static SetOffsets ofShareGroup(String group, String topic, Map<Integer, Long> byPartition) {
@@ -46,11 +46,11 @@ public record SetOffsets(String group, boolean isShared, Map<TopicPartition, Off
     }
 
     @Override
-    public String description() {
-        var lines = new StringJoiner("\n");
+    public List<String> descriptions() {
+        var lines = new ArrayList<String>();
         offsets.forEach((partition, to) -> lines.add("move group %s to offset %d in partition %d of %s"
                 .formatted(group, to.offset(), partition.partition(), partition.topic())));
-        return lines.toString();
+        return lines;
     }
 
     @Override

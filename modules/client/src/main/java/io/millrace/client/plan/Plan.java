@@ -81,7 +81,7 @@ public record Plan(List<Step> steps, List<String> warnings) {
     }
 
     public List<String> descriptions() {
-        return steps.stream().flatMap(step -> step.description().lines()).toList();
+        return steps.stream().flatMap(step -> step.descriptions().stream()).toList();
     }
 
     /// The JSON of a dry run.

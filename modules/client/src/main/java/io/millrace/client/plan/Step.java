@@ -3,13 +3,17 @@ package io.millrace.client.plan;
 import io.millrace.client.RequestSender;
 import java.io.IOException;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /// One change of a [Plan], as a value.
 public interface Step {
 
-    /// What the step does, with a line for each object: `delete topic orders`. It has no secrets.
+    /// What the step does, such as `delete topic orders`. It has no secrets.
     String description();
+
+    /// A line for each change; the description itself, unless this is a [BatchStep].
+    default List<String> descriptions() {
+        return description().isEmpty() ? List.of() : List.of(description());
+    }
 
     /// The permissions that the step needs, except those that [#validate] checks.
     default List<Permission> permissions() {
@@ -32,9 +36,4 @@ public interface Step {
 
     /// Makes the change.
     void run(RequestSender kafka) throws IOException, InterruptedException;
-
-    /// The description of a step that does the same with several objects.
-    static String lines(String action, List<?> objects) {
-        return objects.stream().map(object -> action + object).collect(Collectors.joining("\n"));
-    }
 }

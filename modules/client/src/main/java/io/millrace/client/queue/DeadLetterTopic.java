@@ -1,5 +1,6 @@
 package io.millrace.client.queue;
 
+import static io.millrace.model.NameText.shellWord;
 import static io.millrace.wire.operation.DeadLetterTopicOperation.DEAD_LETTER_TOPIC;
 
 import io.millrace.client.Call;
@@ -86,7 +87,7 @@ record DeadLetterTopic(
     Plan creation(NewQueue wanted, @Nullable Long maxBytes, boolean isByCluster) {
         if (name == null) return warning("the settings of group %s turn dead letters off".formatted(queue));
         var wantedMs = wanted.settings().deadRetentionMs();
-        var advice = "change that with: millrace queue alter %s --keep-dead TIME".formatted(queue);
+        var advice = "change that with: millrace queue alter %s --keep-dead TIME".formatted(shellWord(queue));
         if (retentionMs != null)
             return wantedMs == null || wantedMs.equals(retentionMs)
                     ? Plan.of()

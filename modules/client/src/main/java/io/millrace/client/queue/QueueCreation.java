@@ -1,5 +1,7 @@
 package io.millrace.client.queue;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
@@ -73,7 +75,7 @@ public final class QueueCreation {
         if (parts.group() == null && GroupListing.read(kafka).isOfOtherType(name))
             throw conflict(
                     "%s is the name of a consumer group".formatted(name),
-                    "choose another name, or see: millrace group describe " + name);
+                    "choose another name, or see: millrace group describe " + shellWord(name));
         if (!wanted.settings().equals(QueueSettings.NONE)) parts.config().requireKnown(kafka);
         QueueLimits.check(kafka, parts.config(), wanted.settings());
         this.source = QueueSource.find(kafka, parts, wanted, topicsOf(earlier));
@@ -178,12 +180,12 @@ public final class QueueCreation {
         if (!parts.topics().isEmpty() && !parts.topics().contains(wanted.topicName()))
             throw conflict(
                     "queue %s exists, and reads %s".formatted(name, String.join(", ", parts.topics())),
-                    "choose another name, or see: millrace queue describe " + name);
+                    "choose another name, or see: millrace queue describe " + shellWord(name));
         if (wanted.topic() == null && source.exists() && source.claim() == Claim.NONE && !parts.owns(source.config()))
             throw conflict(
                     "topic %s exists, and was not made for a queue".formatted(name),
                     "choose another name, or read the topic as it is with: millrace queue create %s --topic %s"
-                            .formatted(name, name));
+                            .formatted(shellWord(name), shellWord(name)));
         boolean describesTopic = wanted.partitions() != null
                 || wanted.replicas() != null
                 || !wanted.settings().topicConfig().isEmpty();
@@ -201,7 +203,7 @@ public final class QueueCreation {
         if (!differences.isEmpty())
             throw conflict(
                     "queue %s exists with other settings: %s".formatted(wanted.name(), String.join(", ", differences)),
-                    "change them with: millrace queue alter " + wanted.name());
+                    "change them with: millrace queue alter " + shellWord(wanted.name()));
     }
 
     private Map<String, String> groupConfig() {
@@ -251,8 +253,8 @@ public final class QueueCreation {
         if (!parts.isConfigured() && QueueRetention.keepsFinishedJobs(name, source.config()))
             warnings.add(
                     ("jobs that an earlier queue has finished in topic %1$s are delivered again; to skip all its jobs,"
-                                    + " type: millrace queue purge %1$s")
-                            .formatted(name));
+                                    + " type: millrace queue purge %2$s")
+                            .formatted(name, shellWord(name)));
         return warnings;
     }
 
@@ -266,7 +268,7 @@ public final class QueueCreation {
         if (mayAddPartitions && !isOrdered && wanted.partitions() > present)
             return Plan.of(new AddPartitions(wanted.name(), present, wanted.partitions()));
         var detail = "topic %s exists with another number of partitions: %d".formatted(wanted.name(), present);
-        var advice = "add partitions with: millrace topic alter %s --partitions N".formatted(wanted.name());
+        var advice = "add partitions with: millrace topic alter %s --partitions N".formatted(shellWord(wanted.name()));
         if (!FirstUse.hasCreated(source.topic().id())) throw conflict(detail, advice);
         return new Plan(List.of(), List.of(detail + "; " + advice));
     }
@@ -281,7 +283,7 @@ public final class QueueCreation {
         var warnings = new ArrayList<>(source.warnings(wanted.name()));
         if (isNew() && parts.begun().containsKey(wanted.topicName()))
             warnings.add("workers have begun already, perhaps after the first record; to go back, stop them and type:"
-                    + " millrace group reset-offsets %s --to earliest --execute".formatted(wanted.name()));
+                    + " millrace group reset-offsets %s --to earliest --execute".formatted(shellWord(wanted.name())));
         return new Plan(
                 isIgnored ? List.of(new ChangeConsumers(config.name(), wanted.name(), true)) : List.of(), warnings);
     }

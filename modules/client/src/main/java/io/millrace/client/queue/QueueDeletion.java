@@ -1,5 +1,7 @@
 package io.millrace.client.queue;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
@@ -49,8 +51,8 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
         if (QueueRetention.keepsFinishedJobs(name, own))
             warnings.add(("topic %1$s stays for other readers, with the retention that the queue gave it, and a new"
                             + " queue of this name would deliver its finished jobs again; if nobody needs them, type:"
-                            + " millrace topic delete %1$s")
-                    .formatted(name));
+                            + " millrace topic delete %2$s")
+                    .formatted(name, shellWord(name)));
         return of(parts, topics, DeleteTopics.find(kafka, deleted), warnings);
     }
 

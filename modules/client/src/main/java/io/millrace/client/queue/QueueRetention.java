@@ -1,5 +1,7 @@
 package io.millrace.client.queue;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.config.TopicSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,9 +56,9 @@ public final class QueueRetention {
 
     private static String advice(String queue, ResourceConfig topic, boolean isOfFirstUse) {
         return isOfFirstUse && topic.name().equals(queue) && !isChosen(topic)
-                ? "to keep them, type: millrace queue create " + queue
+                ? "to keep them, type: millrace queue create " + shellWord(queue)
                 : "to keep all records for ever, type: millrace config set retention.ms=-1 retention.bytes=-1 --topic "
-                        + topic.name();
+                        + shellWord(topic.name());
     }
 
     /// For a topic that [keeps finished jobs][#keepsFinishedJobs].
@@ -64,7 +66,7 @@ public final class QueueRetention {
         return ("other clients may have read topic %1$s, so it keeps finished jobs and grows without limit; if"
                         + " all readers commit offsets, you can delete finished jobs by naming the queue and every"
                         + " other group or queue that needs them:"
-                        + " millrace config set retention.consumers=%1$s[,GROUP...] --topic %1$s")
-                .formatted(queue);
+                        + " millrace config set retention.consumers=%1$s[,GROUP...] --topic %2$s")
+                .formatted(queue, shellWord(queue));
     }
 }

@@ -3,8 +3,8 @@ package io.millrace.client.security;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.plan.BatchStep;
 import io.millrace.client.plan.Permission;
-import io.millrace.client.plan.Step;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
@@ -47,11 +47,11 @@ public final class Acls {
     private Acls() {}
 
     /// @param mayLockOut whether the ACLs may deny the last administrator its permissions
-    public record Create(List<Acl> acls, boolean mayLockOut) implements Step {
+    public record Create(List<Acl> acls, boolean mayLockOut) implements BatchStep {
 
         @Override
-        public String description() {
-            return Step.lines("add ACL: ", acls);
+        public List<String> descriptions() {
+            return BatchStep.lines("add ACL: ", acls);
         }
 
         @Override
@@ -77,11 +77,11 @@ public final class Acls {
     }
 
     /// @param mayLockOut whether the last administrator may lose its permissions
-    public record Delete(List<Acl> acls, boolean mayLockOut) implements Step {
+    public record Delete(List<Acl> acls, boolean mayLockOut) implements BatchStep {
 
         @Override
-        public String description() {
-            return Step.lines("delete ACL: ", acls);
+        public List<String> descriptions() {
+            return BatchStep.lines("delete ACL: ", acls);
         }
 
         @Override

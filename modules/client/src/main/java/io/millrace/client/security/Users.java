@@ -1,5 +1,7 @@
 package io.millrace.client.security;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
@@ -162,8 +164,9 @@ public record Users(SortedMap<String, List<ScramMechanism>> mechanisms) {
     public void requireFree(String name, @Nullable Tenant tenant) throws ClientException {
         if (!mechanisms.containsKey(name)) return;
         var advice = tenant == null
-                ? "change the password with: millrace user password " + name
-                : "give it the prefix with: millrace acl allow %s tenant %s".formatted(name, tenant.prefix());
+                ? "change the password with: millrace user password " + shellWord(name)
+                : "give it the prefix with: millrace acl allow %s tenant %s"
+                        .formatted(shellWord(name), shellWord(tenant.prefix()));
         throw new ClientException(new Failure.Conflict("user %s exists".formatted(name), advice));
     }
 

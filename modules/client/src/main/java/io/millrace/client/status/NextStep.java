@@ -1,8 +1,9 @@
 package io.millrace.client.status;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.client.cluster.ToleranceText;
 import io.millrace.client.queue.QueueDescription;
-import io.millrace.model.access.MissingRight;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,7 +26,7 @@ public record NextStep(String finding, String action) {
             if (isPositive(group.lag()) && Objects.equals(group.members(), 0))
                 steps.add(new NextStep(
                         "group %s is behind, and has no members".formatted(group.group()),
-                        "start its consumers; see: millrace why " + MissingRight.quote(group.group())));
+                        "start its consumers; see: millrace why " + shellWord(group.group())));
         // the risks of a broken cluster repeat its problems
         if (!isBroken && status.tolerance() != null)
             for (var risk : status.tolerance().risks())
@@ -34,7 +35,7 @@ public record NextStep(String finding, String action) {
     }
 
     private static void addFor(QueueDescription queue, List<NextStep> steps) {
-        var name = MissingRight.quote(queue.name());
+        var name = shellWord(queue.name());
         for (var stall : queue.stalls())
             steps.add(new NextStep(
                     "queue %s is held up because %s"
@@ -49,7 +50,7 @@ public record NextStep(String finding, String action) {
         if (isPositive(queue.counts().dead()) && queue.deadLetterTopic() != null)
             steps.add(new NextStep(
                     "queue %s has dead letters".formatted(queue.name()),
-                    "see: millrace dlq list " + MissingRight.quote(queue.deadLetterTopic())));
+                    "see: millrace dlq list " + shellWord(queue.deadLetterTopic())));
     }
 
     private static boolean isPositive(@Nullable Long count) {

@@ -4,21 +4,20 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Subject;
+import io.millrace.client.plan.BatchStep;
 import io.millrace.client.plan.Plan;
-import io.millrace.client.plan.Step;
 import io.millrace.config.ImplausibleValues;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Creates topics or views, with one request.
-public record CreateTopics(List<TopicSpec> topics) implements Step {
+public record CreateTopics(List<TopicSpec> topics) implements BatchStep {
 
     /// Kafka's number for the cluster's default number of partitions or replicas.
     private static final int DEFAULT = -1;
@@ -36,8 +35,8 @@ public record CreateTopics(List<TopicSpec> topics) implements Step {
     }
 
     @Override
-    public String description() {
-        return topics.stream().map(CreateTopics::describe).collect(Collectors.joining("\n"));
+    public List<String> descriptions() {
+        return topics.stream().map(CreateTopics::describe).toList();
     }
 
     private static String describe(TopicSpec topic) {

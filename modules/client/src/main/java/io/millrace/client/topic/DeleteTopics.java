@@ -5,6 +5,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Subject;
+import io.millrace.client.plan.BatchStep;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
@@ -32,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// @param ids         by name. A topic that the user may not describe has `Uuid.ZERO_UUID`, and is deleted by name
 /// @param needsUpload see [Step#ifUndoable]
-public record DeleteTopics(Map<String, Uuid> ids, boolean needsUpload) implements Step {
+public record DeleteTopics(Map<String, Uuid> ids, boolean needsUpload) implements BatchStep {
 
     /// Deletes these topics or views.
     public static DeleteTopics of(List<MetadataResponseTopic> topics) {
@@ -67,8 +68,8 @@ public record DeleteTopics(Map<String, Uuid> ids, boolean needsUpload) implement
     }
 
     @Override
-    public String description() {
-        return Step.lines("delete topic ", topics());
+    public List<String> descriptions() {
+        return BatchStep.lines("delete topic ", topics());
     }
 
     @Override

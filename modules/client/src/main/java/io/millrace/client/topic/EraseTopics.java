@@ -1,10 +1,10 @@
 package io.millrace.client.topic;
 
 import io.millrace.client.RequestSender;
+import io.millrace.client.plan.BatchStep;
 import io.millrace.client.plan.Cost;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
-import io.millrace.client.plan.Step;
 import io.millrace.client.storage.StorageRequests;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /// Deletes at once what the object store keeps of all deleted topics that had these names. Does nothing in a cluster
 /// without a store.
-public record EraseTopics(List<String> topics) implements Step {
+public record EraseTopics(List<String> topics) implements BatchStep {
 
     /// Whether the cluster remembers a deleted topic of this name, whose records its store may keep.
     public static boolean wasDeleted(RequestSender kafka, String topic) throws IOException, InterruptedException {
@@ -22,8 +22,8 @@ public record EraseTopics(List<String> topics) implements Step {
     }
 
     @Override
-    public String description() {
-        return Step.lines("erase from the object store all deleted topics named ", topics);
+    public List<String> descriptions() {
+        return BatchStep.lines("erase from the object store all deleted topics named ", topics);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.millrace.client.why;
 
-import io.millrace.model.activity.ClientIdentity;
+import io.millrace.model.NameText;
 import java.util.Locale;
 
 /// One reason why a group is behind or a topic not writable.
@@ -53,7 +53,6 @@ public record Cause(Kind kind, String summary, String advice, String command) {
 
     /// Texts contain names that clients have chosen, and are shown in terminals.
     public Cause {
-        summary = ClientIdentity.printable(summary, Integer.MAX_VALUE);
-        if (command.chars().anyMatch(Character::isISOControl)) command = "";
+        summary = NameText.printable(summary);
     }
 }

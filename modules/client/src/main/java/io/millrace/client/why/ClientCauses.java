@@ -1,6 +1,6 @@
 package io.millrace.client.why;
 
-import static io.millrace.client.why.Phrases.argument;
+import static io.millrace.model.NameText.shellWord;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.metadata.quota.QuotaType;
@@ -169,7 +169,7 @@ final class ClientCauses {
         };
         var command = isTooLarge
                 ? "millrace config set max.message.bytes=BYTES --topic "
-                        + argument(error.kind().topic())
+                        + shellWord(error.kind().topic())
                 : listCommand(client);
         return Optional.of(new Cause(Cause.Kind.REFUSED, summary, advice, command));
     }
@@ -191,7 +191,7 @@ final class ClientCauses {
 
     private static String listCommand(ClientReport client) {
         return "millrace client list --all --json --user "
-                + argument(client.identity().user());
+                + shellWord(client.identity().user());
     }
 
     private static Optional<Cause> ofQuota(ClientReport client, QuotaType bytes) {
@@ -200,11 +200,11 @@ final class ClientCauses {
                 || pauses.ageMs() > RECENT_MS
                 || !List.of(bytes.label(), QuotaType.REQUEST_PERCENTAGE.label()).contains(pauses.quota()))
             return Optional.empty();
-        var target = pauses.user() == null ? "" : " --user " + argument(pauses.user());
+        var target = pauses.user() == null ? "" : " --user " + shellWord(pauses.user());
         if (pauses.clientId() != null)
             target += pauses.clientId().isEmpty()
                     ? " --default-client-id"
-                    : " --client-id " + argument(pauses.clientId());
+                    : " --client-id " + shellWord(pauses.clientId());
         return Optional.of(new Cause(
                 Cause.Kind.QUOTA,
                 "Client %s is above its quota %s=%s, and has had to pause for %s."

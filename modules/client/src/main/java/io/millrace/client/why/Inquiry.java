@@ -1,5 +1,7 @@
 package io.millrace.client.why;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
@@ -109,7 +111,7 @@ public final class Inquiry {
                     Cause.Kind.IGNORED_HEADER,
                     "Records have %s.".formatted(header.cause()),
                     header.advice() + " This shows the queue:",
-                    "millrace queue describe " + Phrases.argument(group)));
+                    "millrace queue describe " + shellWord(group)));
         return inquiry.diagnosis("group", group, inquiry.losses.isEmpty() ? status : status + ", but has lost records");
     }
 
@@ -238,7 +240,7 @@ public final class Inquiry {
                         Cause.Kind.MISSING_TOPIC,
                         "The group subscribes to the topic %s, which does not exist.".formatted(topic),
                         "Correct the name in the application. If the name is right, create the topic:",
-                        "millrace topic create " + Phrases.argument(topic)));
+                        "millrace topic create " + shellWord(topic)));
         }
     }
 
@@ -258,7 +260,7 @@ public final class Inquiry {
                                         stall.topic(),
                                         stall.reason().cause()),
                         stall.reason().advice() + " This shows the queue:",
-                        "millrace queue describe " + Phrases.argument(group)));
+                        "millrace queue describe " + shellWord(group)));
         } else {
             coordinator
                     .scanned(kafka)
@@ -379,7 +381,7 @@ public final class Inquiry {
                     Cause.Kind.DELETED_UNREAD,
                     summary,
                     "With backups, topic restore brings records back. A reset of the offsets accepts the loss. This shows the retention:",
-                    "millrace topic describe " + Phrases.argument(topic)));
+                    "millrace topic describe " + shellWord(topic)));
     }
 
     /// Such a topic, like that of a queue, loses records only by a purge, even if its leader has forgotten that.

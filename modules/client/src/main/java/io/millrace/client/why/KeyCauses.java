@@ -1,5 +1,7 @@
 package io.millrace.client.why;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.client.topic.KeyWriters;
 import io.millrace.model.Split;
 import io.millrace.model.activity.KeyReport;
@@ -28,7 +30,7 @@ record KeyCauses(String topic, KeyWriters writers, long nowMs) {
                     conflict.fix()
                             + " That moves its keys: first let groups catch up, and set the topic's partitioner if it has delays."
                             + " This shows the clients:",
-                    "millrace client list --all --topic " + Phrases.argument(topic)));
+                    "millrace client list --all --topic " + shellWord(topic)));
         var splits = writers.keys().splits();
         var late = splits.all().stream()
                 .filter(split -> split.lateBatches() > 0
@@ -77,7 +79,7 @@ record KeyCauses(String topic, KeyWriters writers, long nowMs) {
                                 Cause.Kind.OPEN_SPLIT,
                                 summary,
                                 "If this lasts, raise any quota of that producer, or let it flush and restart. This ends the wait and gives up its order; unset it before the next growth:",
-                                "millrace config set split.timeout.ms=0 --topic " + Phrases.argument(topic)));
+                                "millrace config set split.timeout.ms=0 --topic " + shellWord(topic)));
     }
 
     /// A sentence with a space before it; empty if no client has sent a moved key lately.
@@ -94,6 +96,6 @@ record KeyCauses(String topic, KeyWriters writers, long nowMs) {
     }
 
     private String describeCommand() {
-        return "millrace topic describe " + Phrases.argument(topic);
+        return "millrace topic describe " + shellWord(topic);
     }
 }

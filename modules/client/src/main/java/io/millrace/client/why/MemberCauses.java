@@ -1,6 +1,6 @@
 package io.millrace.client.why;
 
-import static io.millrace.client.why.Phrases.argument;
+import static io.millrace.model.NameText.shellWord;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeMessages;
@@ -67,7 +67,7 @@ record MemberCauses(
                     Cause.Kind.NO_MEMBERS,
                     "The group has no members." + lastDeparture(),
                     "Start its consumers. If the records are not needed, this shows how to skip them:",
-                    "millrace group reset-offsets %s --to latest".formatted(argument(group))));
+                    "millrace group reset-offsets %s --to latest".formatted(shellWord(group))));
         return causes;
     }
 
@@ -241,7 +241,7 @@ record MemberCauses(
                 Cause.Kind.NOT_ASSIGNED,
                 summary,
                 "If the group no longer subscribes to the topic, delete its offsets there:",
-                "millrace group delete-offsets %s --topic %s".formatted(argument(group), argument(topic)));
+                "millrace group delete-offsets %s --topic %s".formatted(shellWord(group), shellWord(topic)));
     }
 
     private Cause slow(GroupDescription.Member member, String topic) {
@@ -282,7 +282,7 @@ record MemberCauses(
                 Cause.Kind.SLOW,
                 summary,
                 "More members would get no partition. Make them faster, or add partitions:",
-                "millrace topic alter %s --partitions %d --keep-order".formatted(argument(topic), 2 * partitions));
+                "millrace topic alter %s --partitions %d --keep-order".formatted(shellWord(topic), 2 * partitions));
     }
 
     private String lastDeparture() {
@@ -307,6 +307,6 @@ record MemberCauses(
     }
 
     private String describeCommand() {
-        return "millrace group describe " + argument(group);
+        return "millrace group describe " + shellWord(group);
     }
 }

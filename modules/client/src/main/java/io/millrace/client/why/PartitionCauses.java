@@ -1,10 +1,10 @@
 package io.millrace.client.why;
 
-import static io.millrace.client.why.Phrases.argument;
+import static io.millrace.model.NameText.shellWord;
 
 import io.millrace.client.read.StoredMessage;
 import io.millrace.metadata.quota.DiskQuota;
-import io.millrace.model.activity.ClientIdentity;
+import io.millrace.model.NameText;
 import io.millrace.model.activity.WriteObstacle;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +38,7 @@ final class PartitionCauses {
 
     private static Cause ofKind(MetadataResponseTopic topic, List<WriteObstacle> obstacles) {
         var first = obstacles.getFirst();
-        var name = argument(topic.name());
+        var name = shellWord(topic.name());
         var where = Phrases.numbered("partition", obstacles.stream().map(WriteObstacle::partition));
         var nodes = Phrases.numbered("node", obstacles.stream().map(WriteObstacle::node));
         return switch (first.kind()) {
@@ -63,13 +63,13 @@ final class PartitionCauses {
                                 .formatted(first.name(), Phrases.count(first.limit(), "byte")),
                         "Delete records or topics, or double the quota:",
                         "millrace quota set %s=%d --prefix %s"
-                                .formatted(DiskQuota.NAME, 2 * first.limit(), argument(first.name())));
+                                .formatted(DiskQuota.NAME, 2 * first.limit(), shellWord(first.name())));
             case MIRROR ->
                 new Cause(
                         Cause.Kind.READ_ONLY,
                         "The topic is a read-only mirror of a topic in another cluster.",
                         "Write to the source, or move the topics of the link here permanently:",
-                        "millrace link promote " + (first.name().isEmpty() ? "LINK" : argument(first.name())));
+                        "millrace link promote " + (first.name().isEmpty() ? "LINK" : shellWord(first.name())));
             case MOVED ->
                 new Cause(
                         Cause.Kind.READ_ONLY,
@@ -103,7 +103,7 @@ final class PartitionCauses {
                         .formatted(needed, where, laggingNodes(topic, Set.of())),
                 "Start or repair what is out of sync. If you cannot wait, accept fewer replicas, at the risk of losing records:",
                 "millrace topic alter %s --config min.insync.replicas=%d"
-                        .formatted(argument(topic.name()), Math.max(1, Math.min(fewest, needed - 1))));
+                        .formatted(shellWord(topic.name()), Math.max(1, Math.min(fewest, needed - 1))));
     }
 
     /// @param served the partitions whose leaders have answered
@@ -125,7 +125,7 @@ final class PartitionCauses {
         var command = hasLeader
                 ? NODE_LIST
                 : "millrace topic recover-partition %s %d"
-                        .formatted(argument(topic.name()), missing.getFirst().partitionIndex());
+                        .formatted(shellWord(topic.name()), missing.getFirst().partitionIndex());
         return Optional.of(new Cause(Cause.Kind.NO_LEADER, summary, advice, command));
     }
 
@@ -166,14 +166,14 @@ final class PartitionCauses {
         var top = keys.entrySet().stream()
                 .filter(key -> key.getValue() > 1 && 2 * key.getValue() > sample.size())
                 .findAny();
-        var writers = "millrace client list --all --topic " + argument(hot.topic());
+        var writers = "millrace client list --all --topic " + shellWord(hot.topic());
         if (top.isEmpty())
             return new Cause(
                     Cause.Kind.HOT_PARTITION,
                     summary,
                     "Let the producers spread their records evenly: check their keys and partitioner. This lists them:",
                     writers);
-        var key = ClientIdentity.printable(
+        var key = NameText.printable(
                 StandardCharsets.UTF_8.decode(top.get().getKey().duplicate()).toString(), MAX_KEY_CHARS);
         return new Cause(
                 Cause.Kind.HOT_KEY,

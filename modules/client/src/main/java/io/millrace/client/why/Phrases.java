@@ -1,7 +1,6 @@
 package io.millrace.client.why;
 
 import io.millrace.client.group.GroupDescription;
-import io.millrace.model.access.MissingRight;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientReport;
 import java.util.Locale;
@@ -13,11 +12,6 @@ final class Phrases {
     private static final int MAX_LISTED = 8;
 
     private Phrases() {}
-
-    /// A name as one word of a command, or a placeholder if the command would take the name for something else.
-    static String argument(String name) {
-        return MissingRight.isArgument(name) ? MissingRight.quote(name) : "NAME";
-    }
 
     /// Such as `1,200 records`.
     static String count(long number, String noun) {

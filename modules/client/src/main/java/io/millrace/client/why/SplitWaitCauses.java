@@ -1,6 +1,6 @@
 package io.millrace.client.why;
 
-import static io.millrace.client.why.Phrases.argument;
+import static io.millrace.model.NameText.shellWord;
 
 import io.millrace.client.RequestSender;
 import io.millrace.client.group.GroupDescription;
@@ -53,7 +53,7 @@ final class SplitWaitCauses {
                 "In the last hour, another group with the same client.id has waited for new partitions of %s. Their fetches look alike, so this group may have to wait too."
                         .formatted(topic),
                 "Start the application again with a client.id of its own. This shows its members:",
-                "millrace group describe " + argument(group));
+                "millrace group describe " + shellWord(group));
     }
 
     private static Cause endedWithoutCommit(String group, String summary) {
@@ -78,7 +78,7 @@ final class SplitWaitCauses {
                 : "it has not committed partition %d up to offset %d, where the topic grew."
                         .formatted(split.parent(), split.offset());
         var advice = split.isOpen()
-                ? "That usually takes seconds; `millrace why %s` names the producers.".formatted(argument(topic))
+                ? "That usually takes seconds; `millrace why %s` names the producers.".formatted(shellWord(topic))
                 : "Let it catch up and commit. If it reads on without committing, the wait ends by itself.";
         return new Cause(
                 Cause.Kind.SPLIT_WAIT,
@@ -88,6 +88,6 @@ final class SplitWaitCauses {
     }
 
     private static String giveUpOrder(String group) {
-        return "millrace config set split.wait=false --group " + argument(group);
+        return "millrace config set split.wait=false --group " + shellWord(group);
     }
 }

@@ -1,6 +1,6 @@
 package io.millrace.client.why;
 
-import static io.millrace.client.why.Phrases.argument;
+import static io.millrace.model.NameText.shellWord;
 
 import io.millrace.client.txn.Transaction;
 import io.millrace.model.DurationText;
@@ -49,7 +49,7 @@ final class TransactionCauses {
                                     transaction.id(), DurationText.formatShort(ageMs.get()), effect(topic, partitions)),
                     "It is aborted at the age of %s. This aborts it now, and shuts its producer out:"
                             .formatted(DurationText.formatShort(transaction.timeoutMs())),
-                    "millrace txn fence " + argument(transaction.id())));
+                    "millrace txn fence " + shellWord(transaction.id())));
         }
         unexplained.removeIf(partition -> !isOld.test(partition));
         if (!unexplained.isEmpty())
@@ -57,7 +57,7 @@ final class TransactionCauses {
                     Cause.Kind.OPEN_TRANSACTION,
                     "A transaction with old records is open. " + effect(topic, unexplained),
                     "Either you may not describe it, or no coordinator knows it. In the second case this aborts it, after asking:",
-                    "millrace txn abort " + argument(topic)));
+                    "millrace txn abort " + shellWord(topic)));
         return causes;
     }
 

@@ -219,7 +219,7 @@ public final class SchemaStore {
                     release -> registry.hasActiveVersion(release.object().name()));
         }
         try {
-            new Owners.Change("", releases).run(node);
+            new Owners.Change(List.of(), releases).run(node);
         } catch (IOException e) {
             LOG.warn("deleted subjects keep their owners until the next change of the registry: {}", e.getMessage());
         }

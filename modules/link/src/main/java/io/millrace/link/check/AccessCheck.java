@@ -1,5 +1,7 @@
 package io.millrace.link.check;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.link.cluster.LocalCluster;
@@ -109,7 +111,7 @@ record AccessCheck(LocalCluster cluster, SourceCluster source, Link link, TopicP
                         principal,
                         "ACLs name %s, who does not exist here".formatted(principal),
                         "`millrace user create %s`, unless that user logs in with a certificate, a token or Kerberos"
-                                .formatted(principal.replaceFirst("^User:", ""))))
+                                .formatted(shellWord(principal.replaceFirst("^User:", "")))))
                 .toList();
     }
 

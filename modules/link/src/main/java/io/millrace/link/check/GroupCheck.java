@@ -1,5 +1,7 @@
 package io.millrace.link.check;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.link.cluster.GroupOffset;
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.GroupRequests.ListedGroup;
@@ -92,7 +94,7 @@ record GroupCheck(LocalCluster cluster, SourceCluster source, Link link, Set<Str
 
     private static Difference difference(ListedGroup group, String reason) {
         var name = SourceText.excerpt(group.name());
-        var remedy = "if it was only tried out here, type `millrace group delete %s`".formatted(name);
+        var remedy = "if it was only tried out here, type `millrace group delete %s`".formatted(shellWord(name));
         return new Difference(Difference.Kind.GROUP, name, "group %s %s".formatted(name, reason), remedy);
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.link.connection;
 
+import io.millrace.model.NameText;
 import org.jspecify.annotations.Nullable;
 
 /// Prepares the texts of a source for logs and terminals.
@@ -13,6 +14,6 @@ public final class SourceText {
     public static String excerpt(@Nullable String text) {
         if (text == null) return "no reason given";
         var start = text.length() > MAX_CHARS ? text.substring(0, MAX_CHARS) + "..." : text;
-        return start.replaceAll("\\p{C}", " ");
+        return NameText.printable(start);
     }
 }

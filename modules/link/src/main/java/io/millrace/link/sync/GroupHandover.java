@@ -9,6 +9,7 @@ import io.millrace.link.cluster.PartitionRequests;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.connection.SourceText;
 import io.millrace.metadata.image.Link;
+import io.millrace.model.NameText;
 import io.millrace.model.Task;
 import io.millrace.model.link.Trouble;
 import java.util.List;
@@ -88,9 +89,9 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
 
     /// The remedy for the namesake of a group at the source. `link alter` replaces the whole list.
     static String exclusion(Link link, String group) {
-        var excluded = Stream.concat(link.spec().groups().excluded().stream(), Stream.of(SourceText.excerpt(group)));
-        return "if the group here is another application, type `millrace link alter %s --exclude-groups '%s'`"
-                .formatted(link.name(), excluded.collect(Collectors.joining("' '")));
+        var excluded = Stream.concat(link.spec().groups().excluded().stream(), Stream.of(group));
+        return "if the group here is another application, type `millrace link alter %s --exclude-groups %s`"
+                .formatted(link.name(), excluded.map(NameText::shellWord).collect(Collectors.joining(" ")));
     }
 
     private Task<Optional<Trouble>> copy(ListedGroup group, SourceSnapshot snapshot) {

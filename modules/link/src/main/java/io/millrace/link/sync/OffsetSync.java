@@ -1,5 +1,7 @@
 package io.millrace.link.sync;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.link.cluster.GroupOffset;
 import io.millrace.link.cluster.GroupRequests;
@@ -193,7 +195,7 @@ final class OffsetSync {
                 ? new Trouble("group " + name + " still has members at the source", "stop them, then start them here")
                 : new Trouble(
                         "group " + name + " runs at the source, but has offsets of its own here, which are kept",
-                        "if it was only tried out here, type `millrace group delete " + name + "`");
+                        "if it was only tried out here, type `millrace group delete " + shellWord(name) + "`");
         return GroupRequests.hasMembers(source, group).map(hasMembers -> hasMembers ? List.of(trouble) : List.of());
     }
 }

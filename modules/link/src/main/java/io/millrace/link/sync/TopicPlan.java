@@ -13,6 +13,7 @@ import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.image.TopicView;
+import io.millrace.model.NameText;
 import io.millrace.model.Split;
 import io.millrace.model.Splits;
 import io.millrace.model.link.MirrorState;
@@ -265,7 +266,8 @@ public final class TopicPlan {
     private String exclusion(String sourceName) {
         // `link alter` replaces the whole list
         var excluded = Stream.concat(link.spec().topics().excluded().stream(), Stream.of(sourceName))
-                .collect(Collectors.joining("' '", "--exclude '", "'"));
+                .map(NameText::shellWord)
+                .collect(Collectors.joining(" ", "--exclude ", ""));
         return "`millrace link alter %s %s`"
                 .formatted(link.name(), sourceName.equals(TopicNameRules.SCHEMAS) ? "--no-schemas" : excluded);
     }

@@ -1,7 +1,9 @@
 package io.millrace.model.access;
 
+import static io.millrace.model.NameText.shellWord;
+
+import io.millrace.model.NameText;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /// A right that a user lacks for a request, for the error message.
 ///
@@ -19,9 +21,6 @@ public record MissingRight(String principal, Operation operation, ResourceType t
 
     /// Topic names are not longer. The response must not become much larger than the request.
     private static final int MAX_NAME_CHARS = 249;
-
-    /// What a shell takes as it is.
-    private static final Pattern PLAIN_WORD = Pattern.compile("[A-Za-z0-9_.:@%+=/,-]+");
 
     /// For a tenant that has asked for a topic without its prefix: a right to that topic would end the separation
     /// of tenants.
@@ -57,24 +56,14 @@ public record MissingRight(String principal, Operation operation, ResourceType t
         boolean isPlainName = principal.startsWith(USER) && principal.indexOf(':', USER.length()) < 0;
         var user = isPlainName ? principal.substring(USER.length()) : principal;
         boolean isPattern = name.endsWith(ResourcePattern.ANY_NAME) || user.equals("*");
-        if (isPattern || name.length() > MAX_NAME_CHARS || !isArgument(user) || !isArgument(name)) return "";
-        var resource = type == ResourceType.CLUSTER ? "cluster" : word(type) + " " + quote(name);
-        return "millrace acl allow %s %s %s".formatted(quote(user), word(operation), resource);
+        if (isPattern || name.length() > MAX_NAME_CHARS || !NameText.isTypable(user) || !NameText.isTypable(name))
+            return "";
+        var resource = type == ResourceType.CLUSTER ? "cluster" : word(type) + " " + shellWord(name);
+        return "millrace acl allow %s %s %s".formatted(shellWord(user), word(operation), resource);
     }
 
     /// The name of an operation or type in the command line, such as `describe-configs`.
     private static String word(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    /// Whether a name can stand in a suggested command. Even in quotes, the command line takes `-x` for an option
-    /// and `@x` for a file with arguments.
-    public static boolean isArgument(String name) {
-        return !name.startsWith("-") && !name.startsWith("@") && name.chars().noneMatch(Character::isISOControl);
-    }
-
-    /// The text as one word of a shell command.
-    public static String quote(String text) {
-        return PLAIN_WORD.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

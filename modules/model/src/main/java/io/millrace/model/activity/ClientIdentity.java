@@ -1,5 +1,6 @@
 package io.millrace.model.activity;
 
+import io.millrace.model.NameText;
 import java.util.Set;
 
 /// Who a client is. Connections with the same identity count as one client.
@@ -18,8 +19,8 @@ public record ClientIdentity(
 
     public ClientIdentity {
         clientId = shortened(clientId);
-        software = printable(software, MAX_CHARS);
-        version = printable(version, MAX_CHARS);
+        software = NameText.printable(software, MAX_CHARS);
+        version = NameText.printable(version, MAX_CHARS);
     }
 
     /// A client without groups.
@@ -34,15 +35,6 @@ public record ClientIdentity(
 
     /// A client id as an identity has it.
     public static String shortened(String clientId) {
-        return printable(clientId, MAX_CHARS);
-    }
-
-    /// The beginning of a text that a client has chosen, without characters that control a terminal.
-    public static String printable(String text, int maxChars) {
-        var kept = new StringBuilder();
-        text.codePoints()
-                .limit(maxChars)
-                .forEach(each -> kept.appendCodePoint(Character.isISOControl(each) ? '?' : each));
-        return kept.toString();
+        return NameText.printable(clientId, MAX_CHARS);
     }
 }

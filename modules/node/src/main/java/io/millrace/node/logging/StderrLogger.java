@@ -1,6 +1,7 @@
 package io.millrace.node.logging;
 
 import io.millrace.model.LoggerLevels;
+import io.millrace.model.NameText;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.jspecify.annotations.Nullable;
@@ -58,29 +59,18 @@ final class StderrLogger extends LegacyAbstractLogger {
     String format(String prefix, Level level, String message, @Nullable Throwable thrown) {
         var line = new StringBuilder(prefix).append(' ').append(level);
         if (level.toString().length() < 5) line.append(' ');
-        line.append(' ').append(shortName).append(": ").append(escape(message)).append(System.lineSeparator());
+        // names that clients have sent must not look like other lines
+        line.append(' ')
+                .append(shortName)
+                .append(": ")
+                .append(NameText.printable(message))
+                .append(System.lineSeparator());
         if (thrown != null) {
             var trace = new StringWriter();
             thrown.printStackTrace(new PrintWriter(trace, true));
             line.append(trace);
         }
         return line.toString();
-    }
-
-    /// Escapes control characters. Messages can have names that clients have sent, which must not look like other
-    /// lines.
-    private static String escape(String message) {
-        if (message.chars().noneMatch(StderrLogger::isEscaped)) return message;
-        var escaped = new StringBuilder();
-        message.chars().forEach(c -> {
-            if (isEscaped(c)) escaped.append("\\u%04x".formatted(c));
-            else escaped.append((char) c);
-        });
-        return escaped.toString();
-    }
-
-    private static boolean isEscaped(int c) {
-        return c != '\t' && (Character.isISOControl(c) || c == 0x2028 || c == 0x2029);
     }
 
     private boolean isEnabled(Level level) {

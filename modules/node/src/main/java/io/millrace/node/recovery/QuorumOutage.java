@@ -1,5 +1,7 @@
 package io.millrace.node.recovery;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.rpc.RpcResult;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,9 +60,10 @@ final class QuorumOutage {
                 || (checks > CHECKS_BEFORE_WARNING && isMajorityLost && !hasSuggestedRecovery);
         if (!isDue) return Optional.empty();
         hasSuggestedRecovery = isMajorityLost;
-        return Optional.of(isMajorityLost ? """
+        return Optional.of(
+                isMajorityLost ? """
                 there is no metadata quorum: start the voters that are down, %s of %s; if most are lost permanently, \
-                type on this machine: millrace cluster recover --data %s --dry-run""".formatted(down, voters, dataDir) : """
+                type on this machine: millrace cluster recover --data %s --dry-run""".formatted(down, voters, shellWord(dataDir.toString())) : """
                 there is no metadata quorum, although most of the voters %s may be running: check their logs, CPUs, \
                 disks and network; on slow machines, raise controller.quorum.election.timeout.ms""".formatted(voters));
     }

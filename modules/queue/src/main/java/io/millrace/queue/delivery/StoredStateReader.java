@@ -1,5 +1,7 @@
 package io.millrace.queue.delivery;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.coordinator.delivery.InFlightRecords;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
@@ -103,7 +105,7 @@ final class StoredStateReader {
                 count,
                 offset,
                 settings.offsetReset(),
-                key.group());
+                shellWord(key.group()));
     }
 
     /// The end of the log was lost, for example in an unclean election. The stored offsets after it will belong to

@@ -1,5 +1,7 @@
 package io.millrace.queue.sharestate;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.DeadLetterSettings;
@@ -154,7 +156,7 @@ public final class DeadLetterTopics {
     private static Promise<Target> refusedAsReadOnly(String topic, String group) {
         return refused(("topic %s is read-only, because it follows another cluster. Choose a topic of this cluster:"
                         + " millrace config set %s=%s.local --group %s")
-                .formatted(topic, DeadLetterSettings.TOPIC.name(), topic, group));
+                .formatted(topic, DeadLetterSettings.TOPIC.name(), topic, shellWord(group)));
     }
 
     private Promise<Target> addSources(Shard caller, AddDeadLetterSources command) {

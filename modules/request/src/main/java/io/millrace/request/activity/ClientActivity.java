@@ -4,6 +4,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.quota.AppliedQuota;
 import io.millrace.metadata.quota.QuotaType;
+import io.millrace.model.NameText;
 import io.millrace.model.PartitionId;
 import io.millrace.model.activity.ClientError;
 import io.millrace.model.activity.ClientIdentity;
@@ -178,7 +179,7 @@ public final class ClientActivity {
     public void onError(ClientError.Kind kind, @Nullable String message, long nowNs) {
         boolean isTooLong = Math.max(kind.topic().length(), kind.group().length()) > MAX_NAME_CHARS;
         var key = isTooLong ? new ClientError.Kind(kind.api(), kind.code(), "", "") : kind;
-        var text = message == null || isTooLong ? "" : ClientIdentity.printable(message, MAX_MESSAGE_CHARS);
+        var text = message == null || isTooLong ? "" : NameText.printable(message, MAX_MESSAGE_CHARS);
         var earlier = errors.get(key);
         errors.putLast(key, new Occurrences(text, earlier == null ? 1 : earlier.count + 1, nowNs));
         if (errors.size() > MAX_ERRORS) errors.pollFirstEntry();

@@ -1,5 +1,6 @@
 package io.millrace.request.activity;
 
+import io.millrace.model.NameText;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.net.Connection;
 import java.util.Set;
@@ -63,8 +64,8 @@ public final class ConnectedClient {
 
     /// The client has named its library.
     public void setSoftware(String name, String newVersion) {
-        software = ClientIdentity.printable(name, MAX_SOFTWARE_CHARS);
-        version = ClientIdentity.printable(newVersion, MAX_SOFTWARE_CHARS);
+        software = NameText.printable(name, MAX_SOFTWARE_CHARS);
+        version = NameText.printable(newVersion, MAX_SOFTWARE_CHARS);
         disconnect();
     }
 

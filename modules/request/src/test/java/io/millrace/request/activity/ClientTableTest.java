@@ -72,7 +72,11 @@ class ClientTableTest {
         assertEquals(ClientActivity.MAX_ERRORS, errors.size());
         assertEquals(
                 new ClientError(
-                        new ClientError.Kind("Produce", Errors.INVALID_RECORD, "t49", ""), "a?b", 2, 1_000, false),
+                        new ClientError.Kind("Produce", Errors.INVALID_RECORD, "t49", ""),
+                        "a\\u000ab",
+                        2,
+                        1_000,
+                        false),
                 errors.getFirst());
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.tiering.restore;
 
-import io.millrace.model.access.MissingRight;
+import static io.millrace.model.NameText.shellWord;
+
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -81,8 +82,7 @@ final class GroupDoubts {
 
     /// The command that sets one offset.
     static String command(String group, String topic, int partition, long offset) {
-        var name = MissingRight.isArgument(group) ? MissingRight.quote(group) : "GROUP";
         return "millrace group reset-offsets %s --topic=%s --partition %d --to %d --execute"
-                .formatted(name, topic, partition, offset);
+                .formatted(shellWord(group), topic, partition, offset);
     }
 }

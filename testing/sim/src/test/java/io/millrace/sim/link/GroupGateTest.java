@@ -116,7 +116,7 @@ class GroupGateTest {
         link.create();
         mirror.commit("g", "t", 0, 1);
         source.join(Kind.CONSUMER, "g", "t");
-        assertWaits("--exclude-groups 'g'");
+        assertWaits("--exclude-groups g");
     }
 
     @Test

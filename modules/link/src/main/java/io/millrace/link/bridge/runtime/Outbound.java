@@ -1,5 +1,7 @@
 package io.millrace.link.bridge.runtime;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.queue.NewQueue;
@@ -77,7 +79,8 @@ final class Outbound implements Direction {
         if (dead == 0 || (!hasOwnQueue && parts.lastRefusal().isEmpty()))
             return new Measurement(lagOf(counts), List.of());
         var reason = "records that were not published are dead letters: %d%s".formatted(dead, parts.lastRefusal());
-        return new Measurement(lagOf(counts), List.of(new Trouble(reason, "millrace queue redrive " + group)));
+        return new Measurement(
+                lagOf(counts), List.of(new Trouble(reason, "millrace queue redrive " + shellWord(group))));
     }
 
     private static @Nullable Lag lagOf(QueueCounts counts) {
