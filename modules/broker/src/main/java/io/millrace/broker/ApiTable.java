@@ -144,7 +144,7 @@ public final class ApiTable {
 
     private final OperationTable operations;
 
-    /// By event loop; empty if there is no access control.
+    /// By event loop.
     private final List<AccessDecisions> accessDecisions;
 
     private final FetchHandler fetchHandler;
@@ -161,12 +161,10 @@ public final class ApiTable {
         var configs = context.configs();
         var links = context.links();
         var shardContext = context.shardContext();
-        var rules = context.accessRules();
-        accessDecisions = rules == null
-                ? List.of()
-                : shards.all().stream()
-                        .map(shard -> new AccessDecisions(rules, shard::image))
-                        .toList();
+        var policy = context.accessPolicy();
+        accessDecisions = shards.all().stream()
+                .map(shard -> new AccessDecisions(policy, shard::image))
+                .toList();
         fetchHandler = context.newFetchHandler();
         clients = new ClientRecorder(shards);
         splits = new SplitRuntime(shardContext, shards, quorum, context.delayedQueries());
@@ -181,8 +179,8 @@ public final class ApiTable {
                 quorum, securityChanges, keyOrder, configs, context.loggerLevels(), context.nodeId());
         var barrier = context.metadataBarrier();
         var owners = new OwnerHandlers(quorum, barrier);
-        var lastAdministrator = new LastAdministratorCheck(rules, configs);
-        var aclHandlers = new AclHandlers(rules != null, lastAdministrator, quorum, barrier, context.newIds());
+        var lastAdministrator = new LastAdministratorCheck(policy, configs);
+        var aclHandlers = new AclHandlers(policy, lastAdministrator, quorum, barrier, context.newIds());
         var tokenHandlers =
                 new DelegationTokenHandlers(context.tokenSecrets(), configs, quorum, barrier, context.newIds());
         int loops = shards.all().size();
@@ -206,7 +204,7 @@ public final class ApiTable {
                 lookup, FileTaskRunner.of(shardContext), shardContext.codecs().reader());
         register(ApiKeys.LIST_OFFSETS, 1, 11, new OffsetLookupRecorder(logOffsets, shardContext.clock()));
         var metadata = splits.metadata(new MetadataHandler(context.topicCreator()));
-        register(ApiKeys.METADATA, 0, 13, new RedriveCheckHandler(metadata, rules));
+        register(ApiKeys.METADATA, 0, 13, new RedriveCheckHandler(metadata, policy));
         register(ApiKeys.OFFSET_COMMIT, 2, 10, new OffsetCommitHandler(groups));
         register(ApiKeys.OFFSET_FETCH, 1, 10, new OffsetFetchHandler(groups, groups.partitionStarts()));
         register(ApiKeys.FIND_COORDINATOR, 0, 6, new FindCoordinatorHandler(context.topicCreator()));
@@ -343,10 +341,9 @@ public final class ApiTable {
                 logCheck);
     }
 
-    /// What the clients of this event loop may do; null if there is no access control.
-    @Nullable
+    /// What the clients of this event loop may do.
     AccessDecisions accessDecisions(Loop loop) {
-        return accessDecisions.isEmpty() ? null : accessDecisions.get(loop.index());
+        return accessDecisions.get(loop.index());
     }
 
     ClientRecorder clients() {

@@ -5,8 +5,8 @@ import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.group.api.BusyWorkers;
 import io.millrace.broker.txn.TransactionCoordinator;
 import io.millrace.link.LinkRuntime;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.LoggerLevels;
-import io.millrace.model.access.AccessRules;
 import io.millrace.model.metrics.ClientState;
 import io.millrace.queue.api.ShareRequests;
 import io.millrace.queue.delay.DelayedQueries;
@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
-import org.jspecify.annotations.Nullable;
 
 /// The dependencies of the request handlers; `node` creates it once at startup.
 ///
@@ -44,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// @param configs      the effective settings of brokers, topics and groups
 /// @param logDirs      the current state of each log directory
 /// @param limits       the server settings that limit requests
-/// @param accessRules  limit what clients may do; null if there is no access control
+/// @param accessPolicy limits what clients may do
 /// @param tokenSecrets the secrets of delegation tokens
 /// @param loggerLevels the levels of this process's loggers
 /// @param settingsCheck checks changes of this node's settings
@@ -62,7 +61,7 @@ public record BrokerContext(
         EffectiveConfig configs,
         Supplier<List<DiskUsage>> logDirs,
         RequestLimits limits,
-        @Nullable AccessRules accessRules,
+        AccessPolicy accessPolicy,
         DelegationTokenSecrets tokenSecrets,
         LoggerLevels loggerLevels,
         NodeSettingsCheck settingsCheck,

@@ -2,7 +2,6 @@ package io.millrace.broker;
 
 import io.millrace.broker.activity.RecordedRequest;
 import io.millrace.broker.audit.AuditLog;
-import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
@@ -87,13 +86,10 @@ public final class KafkaFrameHandler implements FrameHandler {
         return api == ApiKeys.PRODUCE.id || api == ApiKeys.OFFSET_COMMIT.id ? api : NO_PIPELINE;
     }
 
-    /// What limits the client; null if it may do everything. Before the cluster can have ACLs, their rules would
-    /// refuse every client.
+    /// What limits the client; null if it may do everything.
     private @Nullable AccessDecisions accessDecisions(Connection connection) {
         var decisions = table.accessDecisions(connection.loop());
-        if (decisions == null) return null;
-        var level = shards.ofLoop(connection.loop()).image().level();
-        return level.includes(ClusterLevel.USERS) ? decisions : null;
+        return decisions.areEnforced() ? decisions : null;
     }
 
     /// Handles the requests of other nodes, which may do everything. They all overlap, because a node sends

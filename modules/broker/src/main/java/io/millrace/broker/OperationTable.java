@@ -2,6 +2,8 @@ package io.millrace.broker;
 
 import static io.millrace.broker.operation.OperationHandler.queued;
 import static io.millrace.broker.pause.CandidatesOperation.CANDIDATE_GROUPS;
+import static io.millrace.client.operation.AccessControlOperation.ACCESS_CONTROL;
+import static io.millrace.client.operation.AccessStateOperation.ACCESS_STATE;
 import static io.millrace.client.operation.ActivityOperation.CLIENTS;
 import static io.millrace.client.operation.ActivityOperation.CONDITIONS;
 import static io.millrace.client.operation.ActivityOperation.KEYS;
@@ -26,6 +28,7 @@ import static io.millrace.wire.operation.TopicUseOperation.TOPIC_USE;
 import static io.millrace.wire.operation.UndoObstacleOperation.UNDO_OBSTACLE;
 
 import io.millrace.broker.access.OperationChecks;
+import io.millrace.broker.activity.AccessPreview;
 import io.millrace.broker.activity.ClientListing;
 import io.millrace.broker.activity.ClientRecorder;
 import io.millrace.broker.activity.ConditionListing;
@@ -40,6 +43,7 @@ import io.millrace.broker.operation.OperationHandler;
 import io.millrace.broker.operation.OperationRow;
 import io.millrace.broker.operation.Permission;
 import io.millrace.broker.pause.CandidatesHandler;
+import io.millrace.broker.security.AccessControlHandler;
 import io.millrace.broker.security.AccessQuestionHandler;
 import io.millrace.broker.split.SplitRuntime;
 import io.millrace.broker.txn.CutHandler;
@@ -85,6 +89,7 @@ final class OperationTable {
             Function<ApiKeys, RequestQueue> queueOf) {
         this.broker = broker;
         addCluster();
+        addAccessControl(clients, queueOf.apply(ApiKeys.DESCRIBE_CLUSTER));
         addStorage(queueOf.apply(ApiKeys.LIST_TRANSACTIONS));
         addLinks();
         addOwners();
@@ -96,14 +101,26 @@ final class OperationTable {
 
     private void addCluster() {
         add(BALANCE_PLAN, Permission.sameAsCarrier(), Audit.changesNothing(), this::planBalance);
-        var rules = broker.accessRules();
-        // without access control there are no permissions to ask about, and Kafka's handler says so
-        if (rules != null)
-            add(
-                    ACCESS_QUESTION,
-                    Permission.sameAsCarrier(),
-                    Audit.changesNothing(),
-                    new AccessQuestionHandler(rules)::answer);
+    }
+
+    private void addAccessControl(ClientRecorder recorder, RequestQueue describeCluster) {
+        var policy = broker.accessPolicy();
+        add(
+                ACCESS_QUESTION,
+                Permission.sameAsCarrier(),
+                Audit.changesNothing(),
+                new AccessQuestionHandler(policy)::answer);
+        var preview = new AccessPreview(recorder, broker.shards(), broker.shardContext(), policy, broker.configs());
+        add(
+                ACCESS_STATE,
+                Permission.filteredByHandler(),
+                Audit.changesNothing(),
+                queued(describeCluster, preview::answer));
+        add(
+                ACCESS_CONTROL,
+                Permission.inCluster(Operation.ALTER),
+                Audit.changes(AuditedOperations::accessControl),
+                new AccessControlHandler(broker.quorum(), broker.metadataBarrier())::change);
     }
 
     private void addStorage(RequestQueue listTransactions) {
@@ -150,7 +167,7 @@ final class OperationTable {
 
     private void addActivity(ClientRecorder recorder, SplitRuntime splits, RequestQueue describeCluster) {
         var clients = new ClientListing(
-                recorder, splits.samples(), broker.shards(), broker.shardContext(), broker.accessRules());
+                recorder, splits.samples(), broker.shards(), broker.shardContext(), broker.accessPolicy());
         var conditions = new ConditionListing(broker.shards(), broker.groups().history(), broker.nodeId());
         add(
                 CLIENTS,

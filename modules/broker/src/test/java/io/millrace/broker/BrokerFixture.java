@@ -11,6 +11,7 @@ import io.millrace.coordinator.txn.TxnCoordinatorConfig;
 import io.millrace.link.LinkRuntime;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.access.AccessRules;
 import io.millrace.queue.delay.DelayRuntime;
@@ -89,7 +90,7 @@ public final class BrokerFixture extends ShardFixture {
                 TestRequests.configs(Map.of()),
                 () -> List.of(new DiskUsage(dir, -1, -1, logDirectory.status())),
                 new BrokerContext.RequestLimits(1 << 20, 10, 10, 2_000, true),
-                accessRules,
+                accessRules == null ? AccessPolicy.DEFAULT : AccessPolicy.enforcing(accessRules),
                 TOKEN_SECRETS,
                 LoggerLevels.NONE,
                 NodeSettingsCheck.NONE,

@@ -1,6 +1,8 @@
 package io.millrace.broker;
 
 import static io.millrace.broker.pause.CandidatesOperation.CANDIDATE_GROUPS;
+import static io.millrace.client.operation.AccessControlOperation.ACCESS_CONTROL;
+import static io.millrace.client.operation.AccessStateOperation.ACCESS_STATE;
 import static io.millrace.client.operation.ActivityOperation.CLIENTS;
 import static io.millrace.client.operation.ActivityOperation.CONDITIONS;
 import static io.millrace.client.operation.ActivityOperation.KEYS;
@@ -26,6 +28,8 @@ import static io.millrace.wire.operation.TopicUseOperation.TOPIC_USE;
 import static io.millrace.wire.operation.UndoObstacleOperation.UNDO_OBSTACLE;
 
 import io.millrace.broker.pause.CandidatesOperation;
+import io.millrace.client.operation.AccessControlOperation.Action;
+import io.millrace.client.operation.AccessStateOperation;
 import io.millrace.client.operation.OwnerChangeOperation;
 import io.millrace.client.operation.OwnerQueryOperation;
 import io.millrace.coordinator.group.state.GroupCommand.PositionQuery;
@@ -33,6 +37,7 @@ import io.millrace.coordinator.group.state.TopicPartitions;
 import io.millrace.link.query.LinkQuery;
 import io.millrace.link.query.LinkReport;
 import io.millrace.metadata.image.Export;
+import io.millrace.metadata.rights.AccessPolicy.Authorizer;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.access.AccessDecision;
@@ -144,6 +149,8 @@ record OperationSample<Q, A>(
     private static List<OperationSample<?, ?>> cluster() {
         var plan = new BalancePlan(true, 1_000, List.of(), List.of("node 2 is down"));
         var ben = new Client("User:ben", "", Set.of("Group:a"));
+        var refused = new AccessStateOperation.RefusedClient("User:ben", "app", "10.0.0.1", List.of("read topic a"));
+        var open = new AccessStateOperation.State(Authorizer.UNSET, false, false, true, true, List.of(refused), true);
         var cut = ByteBuffer.wrap(new byte[] {1, 2, 3});
         return List.of(
                 forClients(BALANCE_PLAN, new PlanRequest.EmptyNode(1, "any"), plan, DESCRIBE_CLUSTER),
@@ -152,6 +159,10 @@ record OperationSample<Q, A>(
                         new AccessQuestionOperation.Question(ben, Operation.READ, ResourceType.TOPIC, TOPIC),
                         new AccessDecision.Derived(true, "a view"),
                         DESCRIBE_CLUSTER),
+                forClients(ACCESS_STATE, true, open, NOTHING),
+                forClients(
+                        ACCESS_CONTROL, Action.PREPARE, new Done(), ALTER_CLUSTER, "PrepareAccessControl", "cluster"),
+                forClients(ACCESS_CONTROL, Action.ENABLE, new Done(), ALTER_CLUSTER, "EnableAccessControl", "cluster"),
                 forNodes(CUT, new CutRequest.Release(7), cut, NOTHING),
                 forNodes(CUT, new CutRequest.Hold(7), cut, NOTHING),
                 forNodes(CUT, new CutRequest.Sample(Map.of(PARTITION, 5L), Map.of(PARTITION, 4L)), cut, NOTHING));

@@ -10,18 +10,21 @@ import org.jspecify.annotations.Nullable;
 /// The settings for access control, under Kafka's names.
 public final class AccessSettings {
 
-    private static final String STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+    /// The value of [#AUTHORIZER] that turns access control on.
+    public static final String STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
     /// What Kafka 3 has for clusters with ZooKeeper. It has the same rules.
     private static final String FORMER_AUTHORIZER = "kafka.security.authorizer.AclAuthorizer";
 
     public static final ConfigKey<String> AUTHORIZER = ConfigKey.ofString("authorizer.class.name", "")
             .doc("Turns on access control with ACLs: `" + STANDARD_AUTHORIZER
-                    + "`. Without it clients may do everything. Other classes cannot run here, so a node with one does "
-                    + "not start.");
+                    + "`. If it is not set, the cluster decides: see `millrace acl enable`. The empty value turns access "
+                    + "control off on this node. Other classes cannot run here, so a node with one does not start.");
 
     public static final ConfigKey<String> SUPER_USERS = ConfigKey.ofString("super.users", "")
-            .doc("Users who may do everything, separated by semicolons, such as `User:anna;User:bill`.");
+            .doc(
+                    "Users who may do everything, beside the cluster's own `admin`. They are separated by semicolons, as in "
+                            + "`User:anna;User:bill`.");
 
     public static final ConfigKey<Boolean> OPEN_WITHOUT_ACL = ConfigKey.ofBoolean(
                     "allow.everyone.if.no.acl.found", false)
@@ -38,7 +41,11 @@ public final class AccessSettings {
 
     /// The rules for clients; null if there is no access control.
     public static @Nullable AccessRules rules(ConfigValues values) {
-        if (values.get(AUTHORIZER).isEmpty()) return null;
+        return values.get(AUTHORIZER).isEmpty() ? null : rulesIfEnabled(values);
+    }
+
+    /// The rules that these settings give if there is access control.
+    public static AccessRules rulesIfEnabled(ConfigValues values) {
         return new AccessRules(parseUsers(values.get(SUPER_USERS)), values.get(OPEN_WITHOUT_ACL));
     }
 
@@ -49,7 +56,7 @@ public final class AccessSettings {
     public static String problem(ConfigValues values) {
         var authorizer = values.get(AUTHORIZER);
         if (!Set.of("", STANDARD_AUTHORIZER, FORMER_AUTHORIZER).contains(authorizer))
-            return "%s: '%s' cannot run here; use %s, or leave it out to let every client do everything"
+            return "%s: '%s' cannot run here; use %s, or leave it out"
                     .formatted(AUTHORIZER.name(), authorizer, STANDARD_AUTHORIZER);
         for (var user : parseUsers(values.get(SUPER_USERS)))
             if (!isPrincipal(user))

@@ -11,6 +11,7 @@ import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.OidcSettings;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.TopicDefaults;
+import io.millrace.node.startup.Administrator;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
@@ -81,10 +82,10 @@ final class NewNodeOptions {
     }
 
     private static void addAccessControl(NodeConfig config, List<String> options) {
-        boolean isOn = AccessSettings.rules(config.values()) != null;
         for (var key : AccessSettings.ALL) {
             var text = config.layers().startup().get(key.name());
-            if (text != null && (isOn || key.equals(AccessSettings.AUTHORIZER)))
+            boolean isDefault = key.equals(AccessSettings.SUPER_USERS) && ("User:" + Administrator.NAME).equals(text);
+            if (text != null && !(isDefault && AccessSettings.rules(config.values()) == null))
                 options.add("--set " + shellWord(key.name() + "=" + text));
         }
     }

@@ -1,7 +1,6 @@
 package io.millrace.node;
 
 import io.millrace.broker.UserRequestHandler;
-import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.OutageSettings;
@@ -21,6 +20,7 @@ import io.millrace.metadata.controller.KafkaConfigSchema;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Node;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.Clock;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.link.NamePatterns;
@@ -379,7 +379,7 @@ final class NodeStartup {
                 config.shareConfig(),
                 config.retentionCheckInterval(),
                 config.requestLimits(),
-                AccessSettings.rules(config.values()),
+                AccessPolicy.of(config.values()),
                 config.tokenSecrets(local.key()),
                 () -> LogDirUsage.of(local.logDirectories(), quorum.image()),
                 LoggerFactory.getILoggerFactory() instanceof LoggerLevels levels ? levels : LoggerLevels.NONE,
@@ -414,7 +414,7 @@ final class NodeStartup {
                         config.dataDir(),
                         local.credentials().keyFile(),
                         member.endpoints().getFirst(),
-                        AccessSettings.rules(config.values()) != null,
+                        AccessPolicy.of(config.values()),
                         quorum,
                         loops.control()))
                 : Optional.<Administrator>empty();
@@ -428,7 +428,7 @@ final class NodeStartup {
         Supplier<ConfigValues> currentValues = () -> member.configs().serverValues(quorum.image());
         var http = new RestApiStartup(config, broker, partitions.peers(), loops.all(), clock, tlsListeners.files());
         var sso = http.singleSignOn(local.key());
-        if (sso.isPresent()) local.monitoring().serve(resources.push(sso.get()));
+        if (sso.isPresent()) local.monitoring().serve(http.closedUntilEnforced(resources.push(sso.get())));
         var appends = new ConditionalAppends(
                 config.nodeId(),
                 broker.shards(),

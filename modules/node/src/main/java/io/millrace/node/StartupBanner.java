@@ -87,9 +87,8 @@ record StartupBanner(
                 """.formatted(admin.javaSettings(), Main.commandName(), admin.librdkafkaSettings(), admin.authority());
         if (admin.areUsersLimited()) return files;
         return files + """
-                        every user may do everything, unless all nodes have the option
-                        --set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
-                """;
+                        every user may do everything, until you run: %s acl enable
+                """.formatted(Main.commandName());
     }
 
     private List<String> exampleCommands() {

@@ -61,8 +61,7 @@ class StartupBannerTest {
                   login clients need a user. These files are for the administrator; keep them secret:
                         /home/anna/data/admin.properties for Java clients, and for millrace --command-config
                         /home/anna/data/admin.conf for librdkafka and kcat, with the certificate /home/anna/data/ca.pem
-                        every user may do everything, unless all nodes have the option
-                        --set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+                        every user may do everything, until you run: millrace acl enable
                   try   millrace user create NAME --command-config /home/anna/data/admin.properties
                         millrace produce greetings hello --command-config /home/anna/data/admin.properties
                         millrace consume greetings --command-config /home/anna/data/admin.properties""", first);

@@ -1,6 +1,8 @@
 package io.millrace.request;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.metadata.rights.EffectiveRights;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Client;
@@ -38,18 +40,28 @@ public final class AccessDecisions {
         }
     }
 
-    private final AccessRules rules;
+    private final AccessPolicy policy;
     private final Supplier<ClusterImage> currentImage;
     private final Map<Client, Decisions> decisionsByClient = new HashMap<>();
     private int size;
     private ClusterImage image = ClusterImage.EMPTY;
 
+    /// Those of the [#image].
+    private AccessRules rules;
+
     /// How often all decisions were forgotten.
     private long generation;
 
-    public AccessDecisions(AccessRules rules, Supplier<ClusterImage> currentImage) {
-        this.rules = rules;
+    public AccessDecisions(AccessPolicy policy, Supplier<ClusterImage> currentImage) {
+        this.policy = policy;
+        this.rules = policy.configured();
         this.currentImage = currentImage;
+    }
+
+    /// Whether clients are limited now. Before the cluster can have ACLs, their rules would refuse every client.
+    public boolean areEnforced() {
+        var current = currentImage.get();
+        return policy.isEnforced(current) && current.level().includes(ClusterLevel.USERS);
     }
 
     /// What this client may do, at any time.
@@ -105,7 +117,10 @@ public final class AccessDecisions {
 
     private void updateImage() {
         var current = currentImage.get();
-        if (!current.hasSameRights(image)) forget();
+        if (!current.hasSameRights(image)) {
+            forget();
+            rules = policy.rulesIn(current.accessControl().mode());
+        }
         image = current;
     }
 

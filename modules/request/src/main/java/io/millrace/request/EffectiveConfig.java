@@ -21,9 +21,11 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.placement.NodeSettings;
+import io.millrace.metadata.rights.AccessPolicy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -53,6 +55,7 @@ public final class EffectiveConfig {
 
     private final int nodeId;
     private final LayeredServerConfig startupConfig;
+    private final AccessPolicy accessPolicy;
 
     /// The latest result of [#resolve], because fetches ask again and again. Volatile: all event loops
     /// share it; if two resolve the settings at once, either result will do.
@@ -68,6 +71,7 @@ public final class EffectiveConfig {
         for (var idSetting : List.of(ServerSettings.NODE_ID, ServerSettings.BROKER_ID))
             startup.put(idSetting.name(), Integer.toString(nodeId));
         this.startupConfig = new LayeredServerConfig(Map.of(), Map.of(), startup, startupConfig.host());
+        this.accessPolicy = AccessPolicy.of(ConfigValues.of(startup));
     }
 
     /// Removes `min.insync.replicas` from the settings of a single broker. It has no effect there, because leaders
@@ -248,8 +252,10 @@ public final class EffectiveConfig {
 
     private LayeredServerConfig layers(
             ClusterImage image, Map<String, String> ofNode, Map<String, String> ofAllBrokers) {
-        return startupConfig.withDynamicConfigs(
-                withoutMinInSync(ofNode), ofAllBrokers, NodeSettings.countTakingReplicas(image));
+        var startup = new LinkedHashMap<>(startupConfig.startup());
+        startup.putAll(accessPolicy.impliedSettings(image));
+        return new LayeredServerConfig(Map.of(), Map.of(), startup, startupConfig.host())
+                .withDynamicConfigs(withoutMinInSync(ofNode), ofAllBrokers, NodeSettings.countTakingReplicas(image));
     }
 
     private static Map<String, ConfigKey<?>> withStreamsDefaults(Map<String, ConfigKey<?>> others) {

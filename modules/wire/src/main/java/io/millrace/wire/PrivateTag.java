@@ -150,6 +150,7 @@ public enum PrivateTag {
 
     // ListPartitionReassignments, which needs the right to describe the cluster
     BALANCE_PLAN(20_000),
+    ACCESS_CONTROL(20_241),
     LINK_QUERY(20_021),
 
     /// A question about the object store, or its answer (`StorageCodec`).
@@ -170,6 +171,7 @@ public enum PrivateTag {
     READERS(20_042),
     KEYS(20_142),
     UNDO_OBSTACLE(20_222),
+    ACCESS_STATE(20_240),
 
     /// Asks for DELETE among the authorized operations. It allows the deletion of every topic, but Kafka omits it.
     CLUSTER_DELETE(20_049),

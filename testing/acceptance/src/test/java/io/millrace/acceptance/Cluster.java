@@ -78,7 +78,10 @@ final class Cluster implements AutoCloseable {
     }
 
     private BrokerProcess launch(String... firstOptions) {
-        var setup = BrokerSetup.in(home.resolve("node-" + (nodes.size() + 1)), settings, BrokerSetup.Detour.NONE);
+        // settings that name the protocol of the second listener ask for it
+        int second = settings.getOrDefault("listener.security.protocol.map", "").contains("DETOUR:") ? Ports.free() : 0;
+        var setup = BrokerSetup.in(
+                home.resolve("node-" + (nodes.size() + 1)), settings, new BrokerSetup.Detour(second, second));
         if (nodes.size() < proxies.size()) {
             var proxy = proxies.get(nodes.size());
             proxy.forwardTo(setup.port() + 1);

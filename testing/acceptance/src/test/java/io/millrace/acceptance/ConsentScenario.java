@@ -39,9 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow
 class ConsentScenario {
 
-    /// These need a second cluster, a stopped node or an object store, so the scenarios of those refuse them.
+    /// These need a second cluster, a stopped node, logins or an object store, so their own scenarios refuse them.
     private static final Set<String> TESTED_ELSEWHERE =
-            Set.of("link", "rabbitmq", "storage", "topic recover-partition");
+            Set.of("acl enable", "link", "rabbitmq", "storage", "topic recover-partition");
 
     private static BrokerProcess broker;
     private static HttpApi api;

@@ -2,23 +2,35 @@ package io.millrace.acceptance;
 
 import static io.millrace.acceptance.Millrace.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.CliRun;
 import io.millrace.metadata.image.ClusterLevel;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Upgrades three nodes of an earlier release by the steps of `docs/operate/upgrading.md`, while clients write
 /// and read. That release has restored the cluster from a backup, and a node goes back to it on the way.
+/// It has logins and no access control, which is turned on in the end.
 @Tag("full")
 @Tag("upgrades")
 @MillraceOnly("the releases are Millrace's")
@@ -34,6 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RollingUpgradeScenario {
 
     private static final int NODES = 3;
+    private static final String PASSWORD = "correct-horse";
     private static final String GROWN = "grown";
 
     @Test
@@ -53,8 +67,11 @@ class RollingUpgradeScenario {
     private static void upgradeFrom(String commit, ClusterLevel level, Path store) throws Exception {
         var previous = new Millrace(Releases.distribution(commit).resolve("bin/millrace"));
         var url = "file://" + store;
-        var settings = Map.of("object.store.url", url);
-        try (var lost = BrokerProcess.start(previous, settings, BrokerSetup.Detour.NONE)) {
+        var settings = Map.of(
+                "object.store.url", url,
+                "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,DETOUR:SASL_PLAINTEXT",
+                "http.anonymous.ok", "true");
+        try (var lost = BrokerProcess.start(previous, Map.of("object.store.url", url), BrokerSetup.Detour.NONE)) {
             lost.run("topic", "create", "restored");
             lost.run("produce", "restored", "from the backup");
             lost.terminate();
@@ -74,6 +91,8 @@ class RollingUpgradeScenario {
                     "--partitions=" + CheckedTraffic.PARTITIONS,
                     "--replicas=3",
                     "--if-not-exists");
+            for (var user : List.of("admin", "billing"))
+                awaitSuccess(bootstrap, "user", "create", user, "--password-file", passwordFile(cluster));
             boolean hasSplits = level.includes(ClusterLevel.SPLITS);
             if (hasSplits) growTopic(bootstrap);
             try (var traffic = new CheckedTraffic(bootstrap)) {
@@ -103,14 +122,108 @@ class RollingUpgradeScenario {
                 awaitNodesOfRelease(bootstrap, commit, 0);
                 var api = HttpApi.of(cluster, NODES);
                 assertEquals(level.number(), featureLevel(api), "only `cluster upgrade` raises the level");
+                var early = run(cluster, "admin", "acl", "enable", "--yes").exits(1);
+                assertTrue(early.err().contains("millrace cluster upgrade"), early.err());
                 awaitSuccess(bootstrap, "cluster", "upgrade");
                 Await.until("the newest feature level", () -> featureLevel(api) == ClusterLevel.NEWEST.number());
                 traffic.awaitProgress();
-                traffic.finishAndVerify();
                 assertEquals(List.of("from the backup"), cluster.node(1).values("restored"));
                 assertTrue(AllSnapshotsScenario.registerSchema(cluster.node(1), "First") > 10_000);
+
+                turnAccessControlOn(cluster, traffic);
+                traffic.finishAndVerify();
             }
         }
+    }
+
+    /// The traffic is anonymous, and gets its permissions in time. The user billing gets none.
+    private static void turnAccessControlOn(Cluster cluster, CheckedTraffic traffic) throws Exception {
+        var api = HttpApi.of(cluster, 2).as("admin", PASSWORD);
+        assertTrue(api.get("cluster").findValuesAsText("kind").contains("no-access-control"));
+        var status = run(cluster, "admin", "status").out();
+        assertTrue(status.contains("every user may do everything") && status.contains("millrace acl enable"), status);
+
+        var settings = new HashMap<String, Object>(login(cluster, "billing"));
+        settings.put("transactional.id", "billing-1");
+        try (var billing = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            billing.initTransactions();
+            billing.beginTransaction();
+            billing.send(new ProducerRecord<>("restored", "before")).get();
+            billing.commitTransaction();
+
+            var lockedOut = run(cluster, "billing", "acl", "enable", "--yes").exits(1);
+            assertTrue(lockedOut.err().contains("log in as admin"), lockedOut.err());
+            var refused = run(cluster, "admin", "acl", "enable").exits(2).err();
+            for (var text : List.of("User:ANONYMOUS", "write topic traffic", "read group readers", "User:billing"))
+                assertTrue(refused.contains(text), refused);
+            api.expect(409, "POST", "acls/enable", "");
+
+            run(cluster, "admin", "acl", "enable", "--prepare").exits(0);
+            run(cluster, "admin", "acl", "allow", "ANONYMOUS", "producer", "topic", CheckedTraffic.TOPIC)
+                    .exits(0);
+            run(
+                            cluster,
+                            "admin",
+                            "acl",
+                            "allow",
+                            "ANONYMOUS",
+                            "consumer",
+                            "topic",
+                            CheckedTraffic.TOPIC,
+                            "--group",
+                            "readers")
+                    .exits(0);
+            run(cluster, "billing", "topic", "describe", "restored").exits(0);
+
+            var listed =
+                    run(cluster, "admin", "acl", "enable", "--yes").exits(0).err();
+            assertTrue(listed.contains("write topic restored, write transactional id billing-1"), listed);
+            assertFalse(listed.contains("traffic") || listed.contains("readers"), listed);
+
+            for (int id = 1; id <= NODES; id++) {
+                var ofBilling = HttpApi.of(cluster, id).as("billing", PASSWORD);
+                Await.until(
+                        "node " + id + " refuses",
+                        () -> ofBilling
+                                        .send("GET", "topics/restored/messages", "")
+                                        .status()
+                                == 403);
+            }
+            billing.beginTransaction();
+            var failure = assertThrows(
+                    ExecutionException.class,
+                    () -> billing.send(new ProducerRecord<>("restored", "after"))
+                            .get());
+            assertInstanceOf(AuthorizationException.class, failure.getCause());
+            billing.close(Duration.ZERO);
+        }
+        assertFalse(api.get("cluster").findValuesAsText("kind").contains("no-access-control"));
+        traffic.awaitProgress();
+    }
+
+    private static CliRun run(Cluster cluster, String user, String... command) throws IOException {
+        var lines =
+                login(cluster, user).entrySet().stream().map(Object::toString).toList();
+        var file = Files.write(cluster.home().resolve(user + ".properties"), lines);
+        return CliRun.of(Stream.concat(Stream.of(command), Stream.of("--command-config", file.toString()))
+                .toArray(String[]::new));
+    }
+
+    private static Map<String, String> login(Cluster cluster, String user) {
+        return Map.of(
+                "bootstrap.servers",
+                cluster.node(1).detourBootstrap(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-512",
+                "sasl.jaas.config",
+                "%s required username=\"%s\" password=\"%s\";"
+                        .formatted(ScramLoginModule.class.getName(), user, PASSWORD));
+    }
+
+    private static String passwordFile(Cluster cluster) throws IOException {
+        return Files.writeString(cluster.home().resolve("password"), PASSWORD).toString();
     }
 
     private static int featureLevel(HttpApi api) {

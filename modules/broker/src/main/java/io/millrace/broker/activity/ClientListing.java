@@ -2,9 +2,9 @@ package io.millrace.broker.activity;
 
 import io.millrace.broker.split.KeySamples;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.metadata.rights.EffectiveRights;
 import io.millrace.model.Promise;
-import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Client;
 import io.millrace.model.access.Operation;
 import io.millrace.model.activity.ClientError;
@@ -23,7 +23,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Answers a [ClientQuery] from the tables of all loops.
 ///
@@ -38,20 +37,15 @@ public final class ClientListing {
     private final KeySamples samples;
     private final Shards shards;
     private final ShardContext node;
-    private final @Nullable AccessRules rules;
+    private final AccessPolicy policy;
 
-    /// @param rules null without access control
     public ClientListing(
-            ClientRecorder recorder,
-            KeySamples samples,
-            Shards shards,
-            ShardContext node,
-            @Nullable AccessRules rules) {
+            ClientRecorder recorder, KeySamples samples, Shards shards, ShardContext node, AccessPolicy policy) {
         this.recorder = recorder;
         this.samples = samples;
         this.shards = shards;
         this.node = node;
-        this.rules = rules;
+        this.policy = policy;
     }
 
     public Promise<ClientQuery.Answer> answer(RequestContext context, ClientQuery query) {
@@ -151,6 +145,7 @@ public final class ClientListing {
 
     private boolean isDenied(ClusterImage image, ClientIdentity client, ClientError.Kind error) {
         var right = error.missingRight(client.principal()).orElse(null);
+        var rules = policy.rules(image);
         if (rules == null || right == null) return false;
         return !new EffectiveRights(rules, image, new Client(client.principal(), client.address(), client.userGroups()))
                 .decide(right.operation(), right.type(), right.name())

@@ -63,6 +63,8 @@ public final class ClientRecorder {
         else if (request instanceof OffsetCommitRequestData commit)
             state.client().onCommit(hashOfOffsets(commit), nowNs);
         else if (request instanceof TxnOffsetCommitRequestData) client.onCommit(nowNs);
+        if (request instanceof ProduceRequestData produce && produce.transactionalId() != null)
+            client.onTransactionalIdUsed(produce.transactionalId());
         if (request instanceof FetchRequestData fetch) recordOffsets(context, fetch, client);
         return new RecordedRequest(context, client, groupOf(request));
     }

@@ -1,6 +1,7 @@
 package io.millrace.broker.audit;
 
 import io.millrace.broker.operation.Change;
+import io.millrace.client.operation.AccessControlOperation;
 import io.millrace.client.operation.OwnerChangeOperation;
 import io.millrace.link.query.LinkQuery;
 import io.millrace.model.link.LinkRequest;
@@ -97,6 +98,14 @@ public final class AuditedOperations {
         return Change.of(
                 "AlterOwners",
                 changes.all().stream().map(change -> change.object().toString()).toList());
+    }
+
+    public static Optional<Change> accessControl(AccessControlOperation.Action action) {
+        var name = switch (action) {
+            case PREPARE -> "PrepareAccessControl";
+            case ENABLE -> "EnableAccessControl";
+        };
+        return Optional.of(new Change(name, List.of("cluster")));
     }
 
     public static Optional<Change> delayedPurge(DelayedRecordsOperation.Question purge) {

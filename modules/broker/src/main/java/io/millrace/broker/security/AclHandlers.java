@@ -6,6 +6,7 @@ import io.millrace.metadata.command.AccessCommand.NewAcl;
 import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.command.ControllerResponse.AclsDeleted;
 import io.millrace.metadata.command.ControllerResponse.Refused;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.AclFilter;
@@ -40,27 +41,26 @@ import org.jspecify.annotations.Nullable;
 public final class AclHandlers {
 
     /// The wording of Kafka, which some tools search for.
-    private static final String NO_AUTHORIZER = "No Authorizer is configured on the broker";
+    static final String NO_AUTHORIZER = "No Authorizer is configured on the broker";
 
     private static final String LAST_ADMINISTRATOR =
             "Nobody could change users and ACLs afterwards: give another user that permission first, or confirm it with "
                     + "the option --last-administrator of 'millrace acl'";
 
-    private final boolean isEnabled;
+    private final AccessPolicy policy;
     private final LastAdministratorCheck lastAdministrator;
     private final Quorum quorum;
     private final MetadataBarrier barrier;
     private final Supplier<Uuid> newIds;
 
-    /// @param isEnabled whether there is access control
-    /// @param newIds    generates a new unique id on each call
+    /// @param newIds generates a new unique id on each call
     public AclHandlers(
-            boolean isEnabled,
+            AccessPolicy policy,
             LastAdministratorCheck lastAdministrator,
             Quorum quorum,
             MetadataBarrier barrier,
             Supplier<Uuid> newIds) {
-        this.isEnabled = isEnabled;
+        this.policy = policy;
         this.lastAdministrator = lastAdministrator;
         this.quorum = quorum;
         this.barrier = barrier;
@@ -68,7 +68,8 @@ public final class AclHandlers {
     }
 
     public Promise<DescribeAclsResponseData> describe(RequestContext context, DescribeAclsRequestData request) {
-        if (!isEnabled) return Promise.completed(refusedDescription(context, Errors.SECURITY_DISABLED, NO_AUTHORIZER));
+        if (!policy.hasAcls(context.image()))
+            return Promise.completed(refusedDescription(context, Errors.SECURITY_DISABLED, NO_AUTHORIZER));
         var filter = AclFields.filter(request);
         if (filter == null)
             return Promise.completed(refusedDescription(context, Errors.INVALID_REQUEST, AclFields.UNKNOWN_VALUE));
@@ -104,6 +105,7 @@ public final class AclHandlers {
         var results = new ArrayList<AclCreationResult>();
         var pending = new ArrayList<AclCreationResult>();
         var acls = new ArrayList<NewAcl>();
+        boolean isEnabled = policy.hasAcls(context.image());
         for (var creation : request.creations()) {
             var result = new AclCreationResult();
             results.add(result);
@@ -145,7 +147,7 @@ public final class AclHandlers {
 
     public Promise<DeleteAclsResponseData> delete(RequestContext context, DeleteAclsRequestData request) {
         int count = request.filters().size();
-        if (!isEnabled)
+        if (!policy.hasAcls(context.image()))
             return Promise.completed(refusedDeletion(context, count, Errors.SECURITY_DISABLED, NO_AUTHORIZER));
         var filters = new ArrayList<AclFilter>();
         for (var requested : request.filters()) {

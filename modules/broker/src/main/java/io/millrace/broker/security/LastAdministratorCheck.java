@@ -6,7 +6,7 @@ import io.millrace.config.TlsSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.ScramUser;
-import io.millrace.model.access.AccessRules;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.AclFilter;
 import io.millrace.model.access.AclSet;
@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.jspecify.annotations.Nullable;
 
 /// Finds changes after which nobody could change users and ACLs any more. Then only a restart of a node with other
 /// settings would help.
@@ -32,12 +31,11 @@ import org.jspecify.annotations.Nullable;
 /// through different nodes, both succeed.
 public final class LastAdministratorCheck {
 
-    private final @Nullable AccessRules rules;
+    private final AccessPolicy policy;
     private final EffectiveConfig configs;
 
-    /// @param rules null if there is no access control: then everybody who can connect is an administrator
-    public LastAdministratorCheck(@Nullable AccessRules rules, EffectiveConfig configs) {
-        this.rules = rules;
+    public LastAdministratorCheck(AccessPolicy policy, EffectiveConfig configs) {
+        this.policy = policy;
         this.configs = configs;
     }
 
@@ -103,6 +101,7 @@ public final class LastAdministratorCheck {
         var access = image.accessControl();
         var isUsable = usablePasswords(image);
         var isKept = isUsable.and(password -> !deleted.contains(password));
+        var rules = policy.rules(image);
         var named = new LinkedHashSet<>(rules == null ? Set.<String>of() : rules.superUsers());
         for (var acl : acls.ofType(ResourceType.CLUSTER))
             if (acl.operation() == Operation.ALTER || acl.operation() == Operation.ALL) named.add(acl.principal());
@@ -117,11 +116,7 @@ public final class LastAdministratorCheck {
         var others = otherPrincipals(image, acls)
                 .filter(principal -> access.passwordsOf(principal).stream().noneMatch(isUsable));
         return Stream.concat(Stream.concat(namedUsers, unnamedUser), others)
-                .anyMatch(principal -> isAdministrator(acls, principal));
-    }
-
-    private boolean isAdministrator(AclSet acls, String principal) {
-        return rules == null || rules.mayChangeRights(acls, principal);
+                .anyMatch(principal -> rules == null || rules.mayChangeRights(acls, principal));
     }
 
     /// The principals of clients that connect without a password in the metadata. Which of those with a
@@ -133,6 +128,7 @@ public final class LastAdministratorCheck {
         boolean hasAnonymous = protocols.contains("PLAINTEXT") || protocols.contains("SSL");
         var anonymous = hasAnonymous ? Stream.of(KafkaPrincipal.ANONYMOUS.toString()) : Stream.<String>of();
         if (!protocols.contains("SSL") && !hasLoginsWithoutMetadata(image)) return anonymous;
+        var rules = policy.rules(image);
         var superUsers = rules == null ? Set.<String>of() : rules.superUsers();
         var inAcls = acls.ofType(ResourceType.CLUSTER).stream().map(Acl::principal);
         boolean readsGroups =

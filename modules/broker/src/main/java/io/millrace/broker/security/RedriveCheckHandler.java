@@ -2,9 +2,9 @@ package io.millrace.broker.security;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.metadata.rights.RedriveRights;
 import io.millrace.model.Promise;
-import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Operation;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
@@ -13,21 +13,18 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.jspecify.annotations.Nullable;
 
 /// Tells a client whether it may send dead letters to the topic that their headers name ([RedriveCheckField]). The
 /// client need not be allowed to see the ACLs that decide it.
 public final class RedriveCheckHandler implements ApiHandler<MetadataRequestData, MetadataResponseData> {
 
     private final ApiHandler<MetadataRequestData, MetadataResponseData> metadata;
-    private final @Nullable AccessRules rules;
+    private final AccessPolicy policy;
 
     /// @param metadata answers the rest of the request
-    /// @param rules    null without access control: then everybody may write everywhere
-    public RedriveCheckHandler(
-            ApiHandler<MetadataRequestData, MetadataResponseData> metadata, @Nullable AccessRules rules) {
+    public RedriveCheckHandler(ApiHandler<MetadataRequestData, MetadataResponseData> metadata, AccessPolicy policy) {
         this.metadata = metadata;
-        this.rules = rules;
+        this.policy = policy;
     }
 
     @Override
@@ -61,6 +58,7 @@ public final class RedriveCheckHandler implements ApiHandler<MetadataRequestData
     }
 
     private Optional<String> obstacle(ClusterImage image, boolean mayRead, String deadLetters, String source) {
+        var rules = policy.rules(image);
         if (rules == null) return Optional.empty();
         return mayRead
                 ? RedriveRights.obstacle(rules, image, deadLetters, source)

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.Promise;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Acl;
@@ -38,7 +39,8 @@ class HiddenShareOffsetsTest {
         var acls = List.<MetadataRecord>of(acl(1, ResourceType.TOPIC, "orders"), acl(2, ResourceType.GROUP, "billing"));
         var context =
                 TestRequests.of(1, TestRequests.shard(TestRequests.cluster().after(acls, 2)));
-        context.limitAccess(new AccessDecisions(new AccessRules(Set.of(), false), context::image));
+        context.limitAccess(
+                new AccessDecisions(AccessPolicy.enforcing(new AccessRules(Set.of(), false)), context::image));
         var request = new DescribeShareGroupOffsetsRequestData().setGroups(new ArrayList<>());
         for (var group : List.of("billing", "shipping"))
             request.groups()

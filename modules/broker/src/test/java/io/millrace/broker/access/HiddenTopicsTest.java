@@ -10,6 +10,7 @@ import io.millrace.metadata.image.MetadataRecord.AclAdded;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.Promise;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Acl;
@@ -91,7 +92,7 @@ class HiddenTopicsTest {
 
     private static RequestContext context(int version, ClusterImage image) {
         var context = TestRequests.of(version, TestRequests.shard(image));
-        context.limitAccess(new AccessDecisions(new AccessRules(Set.of(), false), () -> image));
+        context.limitAccess(new AccessDecisions(AccessPolicy.enforcing(new AccessRules(Set.of(), false)), () -> image));
         return context;
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
@@ -50,7 +51,7 @@ class CreateTopicsHandlerTest {
                 new MetadataBarrier(quorum, shards),
                 configs);
         var context = TestRequests.of(7, shards.all().getFirst());
-        context.limitAccess(new AccessDecisions(new AccessRules(Set.of(), false), () -> IMAGE));
+        context.limitAccess(new AccessDecisions(AccessPolicy.enforcing(new AccessRules(Set.of(), false)), () -> IMAGE));
         var view = new CreatableTopic().setName("view").setNumPartitions(-1).setReplicationFactor((short) -1);
         for (var source : sources)
             view.configs().add(new CreatableTopicConfig().setName("view.source").setValue(source));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.tolerance.Risk;
 import io.millrace.quorum.QuorumView;
@@ -36,7 +37,8 @@ class ToleranceListingTest {
                 lastRisk(TestRequests.of(2)).topics());
 
         var stranger = TestRequests.of(2);
-        stranger.limitAccess(new AccessDecisions(new AccessRules(Set.of(), false), stranger::image));
+        stranger.limitAccess(
+                new AccessDecisions(AccessPolicy.enforcing(new AccessRules(Set.of(), false)), stranger::image));
         assertEquals(List.of(), lastRisk(stranger).topics());
         assertEquals(18, lastRisk(stranger).partitions());
     }

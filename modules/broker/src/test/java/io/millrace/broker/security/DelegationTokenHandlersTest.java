@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.Promise;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Acl;
@@ -81,7 +82,8 @@ class DelegationTokenHandlersTest {
     private RequestContext context(KafkaPrincipal client, int version) {
         var context = TestRequests.of(version, shard);
         context.connectionState().setPrincipal(client);
-        context.limitAccess(new AccessDecisions(new AccessRules(Set.of(), false), this::imageWithAcls));
+        context.limitAccess(
+                new AccessDecisions(AccessPolicy.enforcing(new AccessRules(Set.of(), false)), this::imageWithAcls));
         return context;
     }
 

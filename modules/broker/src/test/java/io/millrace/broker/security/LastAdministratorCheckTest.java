@@ -11,6 +11,7 @@ import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.ScramUser;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
@@ -56,8 +57,10 @@ class LastAdministratorCheckTest {
 
     private static LastAdministratorCheck check(@Nullable String superUser, String... settings) {
         var start = settings.length == 0 ? Map.<String, String>of() : Map.of(settings[0], settings[1]);
-        var rules = superUser == null ? null : new AccessRules(Set.of(superUser), false);
-        return new LastAdministratorCheck(rules, TestRequests.configs(start));
+        var policy = superUser == null
+                ? AccessPolicy.DEFAULT
+                : AccessPolicy.enforcing(new AccessRules(Set.of(superUser), false));
+        return new LastAdministratorCheck(policy, TestRequests.configs(start));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.millrace.broker.security;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.replica.Shards;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.MemoryLog;
@@ -56,8 +57,8 @@ class SecurityHandlersTest {
         var quorum = MemoryLog.quorum();
         var shards = new Shards(List.of(TestRequests.shard(quorum.image())));
         var acls = new AclHandlers(
-                false,
-                new LastAdministratorCheck(null, TestRequests.configs(Map.of())),
+                AccessPolicy.DEFAULT,
+                new LastAdministratorCheck(AccessPolicy.DEFAULT, TestRequests.configs(Map.of())),
                 quorum,
                 new MetadataBarrier(quorum, shards),
                 Uuid::randomUuid);

@@ -96,7 +96,7 @@ final class AclCheck extends AdminCommand {
         for (var node : NodeAccessSettings.read(kafka()).entrySet()) {
             rules = AccessSettings.rules(node.getValue());
             if (rules != null) continue;
-            report(true, "node %d has no access control (authorizer.class.name)".formatted(node.getKey()), null);
+            report(true, "node %d has no access control".formatted(node.getKey()), null);
             return ExitCode.OK;
         }
         if (rules == null) throw new IllegalStateException("the cluster has no nodes");

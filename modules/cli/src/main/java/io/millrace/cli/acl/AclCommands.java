@@ -6,5 +6,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "acl",
         description = "Control what users may do.",
-        subcommands = {AclAllow.class, AclDeny.class, AclRemove.class, AclList.class, AclCheck.class})
+        subcommands = {AclAllow.class, AclDeny.class, AclRemove.class, AclList.class, AclCheck.class, AclEnable.class})
 public final class AclCommands {}

@@ -80,8 +80,7 @@ final class AclCreation {
         var open = nodesWith(settings, values -> AccessSettings.rules(values) == null);
         return open.isEmpty()
                 ? ""
-                : "every client may do everything on these nodes: %s; restart them with authorizer.class.name"
-                        .formatted(open);
+                : "every client may do everything on these nodes: %s; to end that: millrace acl enable".formatted(open);
     }
 
     /// Names the nodes that do not read groups from tokens, such as nodes of older releases.

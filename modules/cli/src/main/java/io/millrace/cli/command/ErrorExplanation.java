@@ -103,7 +103,7 @@ public final class ErrorExplanation {
             case SecurityDisabledException e ->
                 CommandException.failed(
                         "the cluster at " + bootstrap + " has no access control",
-                        "set authorizer.class.name on its nodes; see docs/operate/security.md",
+                        "turn it on with: millrace acl enable",
                         e);
             case AuthorizationException e ->
                 CommandException.failed("not allowed: " + messageOf(e), rights.hint(e, connectionOptions.user()), e);

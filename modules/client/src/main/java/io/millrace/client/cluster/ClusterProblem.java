@@ -32,7 +32,8 @@ public record ClusterProblem(Kind kind, String summary, String detail, Remedy re
         OFFLINE_PARTITIONS,
         UNDER_REPLICATED_PARTITIONS,
         DRAINED_NODE,
-        UNFINISHED_UPGRADE;
+        UNFINISHED_UPGRADE,
+        NO_ACCESS_CONTROL;
 
         /// For example `offline-partitions`.
         public String format() {

@@ -29,6 +29,8 @@ public record Cost(
         /// A setting soon takes the records that are left, and those that are written from now on.
         FUTURE_RECORDS,
         OFFSETS,
+        /// Access control refuses a client that is connected now.
+        ACCESS,
         /// `apply` prunes what another file of the same owner has declared. This is the last kind of loss.
         DECLARATION,
         /// A disk quota stops producers at once.
@@ -62,6 +64,7 @@ public record Cost(
     /// Such as `loss: topic orders: 200 of 200 records are deleted`.
     public String line() {
         var label = switch (kind) {
+            case ACCESS -> "refused";
             case ORDER -> "order";
             case WRITES -> "stop";
             case CLIENT -> "in use";

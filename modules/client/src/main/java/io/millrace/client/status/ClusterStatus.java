@@ -48,9 +48,11 @@ public record ClusterStatus(
     private static final Set<ClusterProblem.Kind> OUTAGES =
             Set.of(ClusterProblem.Kind.NO_CONTROLLER, ClusterProblem.Kind.OFFLINE_PARTITIONS);
 
-    /// An operator has begun these, and nothing is broken.
-    private static final Set<ClusterProblem.Kind> MAINTENANCE =
-            Set.of(ClusterProblem.Kind.DRAINED_NODE, ClusterProblem.Kind.UNFINISHED_UPGRADE);
+    /// These wait for an operator, and nothing is broken.
+    private static final Set<ClusterProblem.Kind> MAINTENANCE = Set.of(
+            ClusterProblem.Kind.DRAINED_NODE,
+            ClusterProblem.Kind.UNFINISHED_UPGRADE,
+            ClusterProblem.Kind.NO_ACCESS_CONTROL);
 
     /// The verdict on the problems, and on the object store.
     public Health health() {

@@ -2,6 +2,7 @@ package io.millrace.client.status;
 
 import static io.millrace.model.NameText.shellWord;
 
+import io.millrace.client.cluster.ClusterProblem;
 import io.millrace.client.cluster.ToleranceText;
 import io.millrace.client.queue.QueueDescription;
 import java.util.ArrayList;
@@ -20,7 +21,9 @@ public record NextStep(String finding, String action) {
         var steps = new ArrayList<NextStep>();
         for (var problem : status.problems()) steps.add(new NextStep(problem.detail(), problem.next()));
         for (var problem : status.storageProblems()) steps.add(new NextStep(problem, "see: millrace storage status"));
-        boolean isBroken = !steps.isEmpty();
+        boolean isBroken = !status.storageProblems().isEmpty()
+                || status.problems().stream()
+                        .anyMatch(problem -> problem.kind() != ClusterProblem.Kind.NO_ACCESS_CONTROL);
         for (var queue : Objects.requireNonNullElse(status.queues(), List.<QueueDescription>of())) addFor(queue, steps);
         for (var group : Objects.requireNonNullElse(status.groups(), List.<GroupBacklog>of()))
             if (isPositive(group.lag()) && Objects.equals(group.members(), 0))

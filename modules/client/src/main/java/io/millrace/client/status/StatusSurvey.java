@@ -17,12 +17,14 @@ import io.millrace.client.group.GroupCatalog;
 import io.millrace.client.queue.QueueCounts;
 import io.millrace.client.queue.QueueDescription;
 import io.millrace.client.queue.QueueQueries;
+import io.millrace.client.security.AccessControl;
 import io.millrace.client.storage.StorageRequests;
 import io.millrace.client.storage.StorageStatus;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.activity.ClientQuery;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -68,7 +70,7 @@ public final class StatusSurvey {
         return new StatusSurvey(kafka).complete(state, problems);
     }
 
-    private ClusterStatus complete(ClusterState state, List<ClusterProblem> problems) throws InterruptedException {
+    private ClusterStatus complete(ClusterState state, List<ClusterProblem> ofNodes) throws InterruptedException {
         if (state.quorum().isEmpty())
             gaps.add("Without permission to describe the cluster, you see only your own part of it.");
         boolean hasController =
@@ -76,6 +78,9 @@ public final class StatusSurvey {
         var tolerance = hasController ? ClusterState.describeTolerance(kafka).orElse(null) : null;
         if (hasController && tolerance == null)
             gaps.add("What the cluster would survive is unknown: the node is too old to tell, or has not responded.");
+        var problems = new ArrayList<>(ofNodes);
+        var open = find("Whether the cluster is open is", () -> AccessControl.findProblem(kafka));
+        if (open != null) open.ifPresent(problems::add);
         var traffic = find("The traffic is", this::traffic);
         var storage = find("The backup is", this::storage);
         var catalog = find("Groups and queues are", () -> catalog(state));

@@ -187,6 +187,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("DELETE", "tokens/{token}", DryRun.PARAMETERS, TokenRoutes::revoke);
         routes.add("GET", "acls", none, AclRoutes::list);
         routes.add("POST", "acls", DryRun.PARAMETERS, AclRoutes::create);
+        routes.add("POST", "acls/enable", AclRoutes.ENABLE_PARAMETERS, AclRoutes::enable);
         routes.add("DELETE", "acls", AclRoutes.DELETE_PARAMETERS, AclRoutes::delete);
         routes.add("GET", "nodes", none, ClusterRoutes::nodes);
         routes.add("GET", "nodes/{node}/settings", none, NodeSettingsRoute::list);

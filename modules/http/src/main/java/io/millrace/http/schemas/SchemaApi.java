@@ -12,8 +12,8 @@ import io.millrace.http.rest.route.RequestBodies;
 import io.millrace.http.rest.security.BrowserRequests;
 import io.millrace.http.rest.security.KafkaSessions;
 import io.millrace.http.rest.security.KafkaSessions.Credentials;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.UserText;
-import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.AuditTrail;
 import io.millrace.registry.rest.RegistryReply;
 import io.millrace.registry.rest.RegistryRequest;
@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.MetadataRequestData;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,17 +63,16 @@ public final class SchemaApi {
     private final KafkaSessions sessions;
     private final SchemaStore store;
     private final AuditTrail audit;
-    private final @Nullable AccessRules rules;
+    private final AccessPolicy policy;
     private final Semaphore permits = new Semaphore(MAX_REQUESTS, true);
     private final Semaphore bodyPermits = new Semaphore(BODY_PERMITS);
     private final RequestBodies bodies = new RequestBodies(MAX_BODY_BYTES, bodyPermits);
 
-    /// @param rules null without access control
-    public SchemaApi(KafkaSessions sessions, SchemaStore store, @Nullable AccessRules rules, AuditTrail audit) {
+    public SchemaApi(KafkaSessions sessions, SchemaStore store, AccessPolicy policy, AuditTrail audit) {
         this.audit = audit;
         this.sessions = sessions;
         this.store = store;
-        this.rules = rules;
+        this.policy = policy;
     }
 
     /// Whether a path belongs to the API.
@@ -161,7 +159,7 @@ public final class SchemaApi {
         var relativePath = path.startsWith(PREFIX) ? path.substring(PREFIX.length()) : path;
         var request = new RegistryRequest(
                 methodOf(exchange), relativePath, query == null ? "" : query, type == null ? "" : type, text(body));
-        var access = SchemaRights.of(rules, session);
+        var access = SchemaRights.of(policy, session);
         if (!permits.tryAcquire(MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS)) return busy();
         try {
             return new AuditedRequest(request, session, audit).handle(store, access);

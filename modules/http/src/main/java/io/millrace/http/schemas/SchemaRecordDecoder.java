@@ -6,7 +6,7 @@ import io.millrace.http.rest.message.RecordDecoder;
 import io.millrace.http.schemas.SchemaStore.Lookup;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
-import io.millrace.model.access.AccessRules;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.record.LogRecord;
 import io.millrace.registry.Decoding;
 import io.millrace.registry.SchemaAnswer;
@@ -42,19 +42,18 @@ public final class SchemaRecordDecoder implements RecordDecoder {
     private static final long MAX_CONCURRENT_BYTES = HEAP_BYTES / 4096;
 
     private final SchemaStore store;
-    private final @Nullable AccessRules rules;
+    private final AccessPolicy policy;
 
-    /// @param rules null without access control
-    public SchemaRecordDecoder(SchemaStore store, @Nullable AccessRules rules) {
+    public SchemaRecordDecoder(SchemaStore store, AccessPolicy policy) {
         this.store = store;
-        this.rules = rules;
+        this.policy = policy;
     }
 
     @Override
     public List<Optional<String>> decode(
             KafkaSession client, RecordPart part, Decoding decoding, List<TopicMessage> messages)
             throws InterruptedException {
-        var access = SchemaRights.of(rules, client);
+        var access = SchemaRights.of(policy, client);
         var image = client.image();
         var known = new HashMap<SchemaQuery, SchemaAnswer>();
         var decoded = new ArrayList<Optional<String>>(messages.size());

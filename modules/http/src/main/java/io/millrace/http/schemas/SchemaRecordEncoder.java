@@ -10,8 +10,8 @@ import io.millrace.http.rest.route.Problem;
 import io.millrace.json.JsonText;
 import io.millrace.json.JsonValue;
 import io.millrace.json.JsonValues;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.UserText;
-import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
@@ -25,7 +25,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.utils.Utils;
-import org.jspecify.annotations.Nullable;
 
 /// Encodes keys and values with the schemas of the registry. Any thread may use it.
 public final class SchemaRecordEncoder implements RecordEncoder {
@@ -37,12 +36,11 @@ public final class SchemaRecordEncoder implements RecordEncoder {
     private static final int MAX_ENCODED_BYTES = 32 << 20;
 
     private final SchemaStore store;
-    private final @Nullable AccessRules rules;
+    private final AccessPolicy policy;
 
-    /// @param rules null without access control
-    public SchemaRecordEncoder(SchemaStore store, @Nullable AccessRules rules) {
+    public SchemaRecordEncoder(SchemaStore store, AccessPolicy policy) {
         this.store = store;
-        this.rules = rules;
+        this.policy = policy;
     }
 
     @Override
@@ -67,7 +65,7 @@ public final class SchemaRecordEncoder implements RecordEncoder {
 
     /// The leader checks this too, but only after the encoding has kept the threads of the registry busy.
     private void requireRightToWrite(KafkaSession client, String topic) throws Problem, InterruptedException {
-        if (SchemaRights.of(rules, client) instanceof SchemaRights rights && !rights.mayWrite(topic)) {
+        if (SchemaRights.of(policy, client) instanceof SchemaRights rights && !rights.mayWrite(topic)) {
             var missing = new MissingRight(client.user(), Operation.WRITE, ResourceType.TOPIC, topic);
             throw Problem.of(Failure.Refused.lacking(missing, Subject.topic(topic)));
         }
@@ -80,7 +78,7 @@ public final class SchemaRecordEncoder implements RecordEncoder {
         var path = "/subjects/%s/versions/latest"
                 .formatted(URLEncoder.encode(subject, UTF_8).replace("+", "%20"));
         var reply = store.handle(
-                new RegistryRequest("GET", path, "format=resolved", "", ""), SchemaRights.of(rules, client));
+                new RegistryRequest("GET", path, "format=resolved", "", ""), SchemaRights.of(policy, client));
         var field = JsonValues.parseObject(reply.body()).members().get(reply.status() == 200 ? "subject" : "message");
         var text = field instanceof JsonValue.JsonString(var value) ? value : subject;
         if (reply.status() == 200) return text;

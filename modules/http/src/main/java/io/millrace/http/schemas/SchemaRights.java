@@ -1,6 +1,7 @@
 package io.millrace.http.schemas;
 
 import io.millrace.client.KafkaSession;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Client;
@@ -8,7 +9,6 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.registry.rest.RegistryAccess;
 import io.millrace.registry.state.SubjectName;
-import org.jspecify.annotations.Nullable;
 
 /// What a client may do with schemas, by the ACLs for topics: the subjects `orders-key` and `orders-value` belong to
 /// the topic `orders`, and any other subject counts as a topic with its name. Contexts, and the settings of all
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param client who asks, and from where
 record SchemaRights(AccessRules rules, KafkaSession session, Client client) implements RegistryAccess {
 
-    /// @param rules null without access control
-    static RegistryAccess of(@Nullable AccessRules rules, KafkaSession session) throws InterruptedException {
+    static RegistryAccess of(AccessPolicy policy, KafkaSession session) throws InterruptedException {
+        var rules = policy.rules(session.image());
         if (rules == null) return RegistryAccess.UNLIMITED;
         return new SchemaRights(
                 rules, session, new Client(session.user(), session.address().getHostAddress(), session.userGroups()));

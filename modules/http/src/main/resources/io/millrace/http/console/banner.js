@@ -5,10 +5,10 @@ import {command} from './command.js';
 import {mendButton} from './mend.js';
 
 /// The kinds of problems, causes before their effects.
-const ORDER = ['disk', 'node', 'no-controller', 'offline-partitions', 'under-replicated-partitions', 'drained-node', 'unfinished-upgrade'];
+const ORDER = ['disk', 'node', 'no-controller', 'offline-partitions', 'under-replicated-partitions', 'drained-node', 'unfinished-upgrade', 'no-access-control'];
 
 /// With these, clients can do everything.
-const WARNINGS = ['under-replicated-partitions', 'drained-node', 'unfinished-upgrade'];
+const WARNINGS = ['under-replicated-partitions', 'drained-node', 'unfinished-upgrade', 'no-access-control'];
 
 const line = h('summary');
 const list = h('ul');

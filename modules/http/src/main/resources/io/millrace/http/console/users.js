@@ -4,6 +4,7 @@ import {h, div, every, replace, paragraph, button, heading, summaryLine, badge} 
 import {get, login, path, send, sessionTicket, userName} from './api.js';
 import {Table} from './table.js';
 import {field, openDialog, select, input, checkbox, deletion} from './dialog.js';
+import {openPlan} from './plan.js';
 import {note} from './note.js';
 import {words} from './format.js';
 
@@ -44,16 +45,18 @@ export async function show(container, {signal, fail}) {
     ],
   });
   const notice = summaryLine();
+  const enableButton = () => button('Turn access control on', () => enable(refresh), 'small');
   const refresh = async () => {
     users.update((await get('users', {}, signal)).users);
     try {
       rights.update((await get('acls', {}, signal)).acls);
-      replace(notice);
+      const isOpen = (await get('cluster', {}, signal)).problems.some(problem => problem.kind === 'no-access-control');
+      replace(notice, isOpen && ['These permissions have no effect yet: every client may do everything. ', enableButton()]);
     } catch (error) {
       if (error.code !== 'SECURITY_DISABLED') throw error;
       rights.update([]);
-      replace(notice, 'Access control is off: every client may do everything. To turn it on, start the nodes with ',
-        h('code', null, '--set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'));
+      replace(notice, 'Access control is off: every client may do everything. ',
+        button('Add permissions first', () => send('POST', 'acls/enable', {query: {prepare: true}}).then(refresh, fail), 'small'), ' ', enableButton());
     }
   };
   container.append(
@@ -62,6 +65,18 @@ export async function show(container, {signal, fail}) {
     div('title', h('h2', null, 'Permissions'), button('Add a permission', () => addRight(refresh))),
     notice, rights.element);
   await every(15, signal, refresh, fail);
+}
+
+function enable(next) {
+  openPlan({
+    title: 'Turn access control on?',
+    action: 'Turn on',
+    dangerous: true,
+    content: paragraph('Users may then do only what their permissions allow. This cannot be undone.'),
+    describe: plan => !plan.costs.length && paragraph('No connected client would be refused.'),
+    request: (_, mode) => send('POST', 'acls/enable', {query: mode}),
+    next,
+  });
 }
 
 function setPassword(name, onChanged) {

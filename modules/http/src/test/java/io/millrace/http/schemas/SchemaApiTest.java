@@ -9,6 +9,7 @@ import io.millrace.client.Failure;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.security.KafkaSessions;
 import io.millrace.http.server.HttpListener;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.UserText;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -70,7 +71,8 @@ class SchemaApiTest {
             strings = {"", "Authorization:\r\n", "Authorization: \t \r\n", "Authorization:\r\nAuthorization: x\r\n"})
     void anEmptyAuthorizationHeaderDoesNotLetAnotherSiteIn(String authorization) throws IOException {
         var topic = new SchemasInMemory();
-        var api = new SchemaApi(_ -> topic, new SchemaStore(topic, topic, "1.0", () -> true), null, _ -> {});
+        var api = new SchemaApi(
+                _ -> topic, new SchemaStore(topic, topic, "1.0", () -> true), AccessPolicy.DEFAULT, _ -> {});
         try (var listener = HttpListener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, 10)) {
             listener.handle("/", api::handle);
             listener.start();
@@ -92,7 +94,8 @@ class SchemaApiTest {
             opened.countDown();
             return topic;
         };
-        var api = new SchemaApi(sessions, new SchemaStore(topic, topic, "1.0", () -> true), null, _ -> {});
+        var api = new SchemaApi(
+                sessions, new SchemaStore(topic, topic, "1.0", () -> true), AccessPolicy.DEFAULT, _ -> {});
         try (var listener = HttpListener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, 10)) {
             listener.handle("/", api::handle);
             listener.start();

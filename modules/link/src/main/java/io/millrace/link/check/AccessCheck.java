@@ -46,7 +46,7 @@ record AccessCheck(LocalCluster cluster, SourceCluster source, Link link, TopicP
         if (rules == null)
             return List.of(ofAcls(
                     "the source has ACLs, but this cluster enforces none",
-                    "restart the nodes with authorizer.class.name"));
+                    "`millrace acl enable` turns access control on"));
         return rules.allowsResourcesWithoutAcl()
                 ? List.of(ofAcls(
                         "everybody may use what has no ACL here, also where the source's ACLs are not copied",

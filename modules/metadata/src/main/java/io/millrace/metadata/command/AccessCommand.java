@@ -1,5 +1,6 @@
 package io.millrace.metadata.command;
 
+import io.millrace.metadata.image.AccessControlMode;
 import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;
@@ -52,6 +53,10 @@ public sealed interface AccessCommand extends ControllerCommand {
             prefixes = List.copyOf(prefixes);
         }
     }
+
+    /// Moves access control on to a later stage; changes nothing if the cluster is that far already. Response:
+    /// [ControllerResponse.Done].
+    record SetAccessControl(AccessControlMode mode) implements AccessCommand {}
 
     /// Adds ACLs; one that exists already is not added again. Response: [ControllerResponse.Done].
     record CreateAcls(List<NewAcl> acls) implements AccessCommand {

@@ -76,4 +76,17 @@ public sealed interface StoreCommand extends ControllerCommand {
     /// @param nextProducerId that of the lost metadata
     /// @param wallMs         the time at `node`
     record SkipIds(int node, long nextProducerId, long wallMs) implements StoreCommand {}
+
+    /// Gives followed users the passwords that they have in a backup, and deletes those that have none there.
+    /// Response: [ControllerResponse.Done].
+    ///
+    /// @param users  their names
+    /// @param source the records of their passwords in the backup, and perhaps that of its access control
+    record FollowUsers(List<String> users, List<MetadataRecord> source) implements StoreCommand {
+
+        public FollowUsers {
+            users = List.copyOf(users);
+            source = List.copyOf(source);
+        }
+    }
 }

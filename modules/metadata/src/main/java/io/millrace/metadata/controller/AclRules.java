@@ -4,6 +4,7 @@ import io.millrace.metadata.command.AccessCommand.CreateAcls;
 import io.millrace.metadata.command.AccessCommand.DeleteAcls;
 import io.millrace.metadata.command.ControllerResponse.AclsDeleted;
 import io.millrace.metadata.command.ControllerResponse.Done;
+import io.millrace.metadata.image.AccessControlMode;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
@@ -60,6 +61,20 @@ final class AclRules {
         var records = new ArrayList<MetadataRecord>();
         for (var acl : deleted) for (var id : acls.idsOf(acl)) records.add(new AclRemoved(id));
         return new ControllerResult(records, new AclsDeleted(byFilter));
+    }
+
+    /// Invariant: no command turns access control off. ACLs show that the nodes enforce them by their settings, and
+    /// such a cluster must not count as being prepared: a node without these settings could then start.
+    static ControllerResult setMode(ClusterImage image, AccessControlMode mode) {
+        if (!image.level().includes(ClusterLevel.RECORDED_ACCESS))
+            return ControllerResult.refused(
+                    Errors.UNSUPPORTED_VERSION,
+                    "The upgrade of the cluster is not complete: type 'millrace cluster upgrade' first.");
+        var access = image.accessControl();
+        if (mode.stage().compareTo(access.mode().stage()) <= 0
+                || (!mode.isEnforced() && !access.acls().byId().isEmpty()))
+            return ControllerResult.responseOnly(new Done());
+        return new ControllerResult(List.of(new MetadataRecord.AccessControlSet(mode)), new Done());
     }
 
     /// Nodes of an older release would let everybody do everything.

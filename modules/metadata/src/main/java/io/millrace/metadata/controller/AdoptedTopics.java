@@ -95,6 +95,7 @@ public final class AdoptedTopics {
         if (!hasStore || !logs.followed().isEmpty() || logs.isRecovering()) return List.of();
         var records = new ArrayList<MetadataRecord>();
         records.add(new RecoveryIndexSet(last.index()));
+        records.addAll(FollowedUsers.begin(last));
         for (var topic : FollowedTopics.byName(last)) {
             var tiering = last.config(ConfigResource.topic(topic.name())).getOrDefault(TIERING, "");
             if (!isOff(tiering) && !topic.name().equals(TopicNameRules.SCHEMAS))

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.command.AccessCommand;
 import io.millrace.metadata.command.AccessCommand.AlterQuotas;
 import io.millrace.metadata.command.AccessCommand.AlterScramCredentials;
 import io.millrace.metadata.command.AccessCommand.CreateAcls;
@@ -77,6 +78,7 @@ public final class Controller {
             case AlterQuotas alter -> QuotaRules.alter(image, alter);
             case SetExceededDiskQuotas set -> QuotaRules.setExceededDiskQuotas(image, set);
             case CreateAcls create -> AclRules.create(image, create);
+            case AccessCommand.SetAccessControl(var mode) -> AclRules.setMode(image, mode);
             case DeleteAcls delete -> AclRules.delete(image, delete);
             case CreateDelegationToken create -> DelegationTokenRules.create(image, create, List.of(), nowMs);
             case LoginCommand login -> LoginRules.decide(image, login, nowMs);

@@ -67,6 +67,7 @@ public final class RestoredMetadata {
         if (isReadOnly)
             for (var topic : backup.readableTopics())
                 if (!topic.isInternal()) records.add(new TopicFollowed(topic.id()));
+        if (isReadOnly) records.addAll(FollowedUsers.begin(backup));
         return Forks.addTo(ClusterImage.EMPTY.after(records, 0), backup, Fork.Cause.RESTORE, clusterId.hashCode());
     }
 
@@ -90,6 +91,7 @@ public final class RestoredMetadata {
                     ProducerIdsAllocated _,
                     VotersChanged _,
                     MetadataRecord.TopicLockSet _,
+                    MetadataRecord.UserFollowed _,
                     DiskQuotaExceeded _ -> Optional.empty();
             case PartitionCreated(var topic, int index, var state) ->
                 Optional.of(new PartitionCreated(topic, index, onOneNode(state, node)));

@@ -43,6 +43,8 @@ final class StoreRules {
                         : List.<MetadataRecord>of();
             case StoreCommand.FollowTopics(var source) ->
                 FollowedTopics.decide(image, ClusterImage.EMPTY.after(source, 0));
+            case StoreCommand.FollowUsers(var users, var source) ->
+                FollowedUsers.decide(image, users, ClusterImage.EMPTY.after(source, 0));
             case StoreCommand.AdoptTopics(var source) ->
                 AdoptedTopics.decide(image, ClusterImage.EMPTY.after(source, 0));
             case StoreCommand.SkipIds skip -> SkippedEpochs.afterRollback(image, skip);

@@ -24,10 +24,22 @@ final class AccessControlBuilder {
     }
 
     void setCredential(ScramUser user, ScramCredential credential) {
+        unfollow(user);
         credentials.add(Map.entry(user, credential));
     }
 
+    /// A user whose password is changed here no longer follows backups.
+    private void unfollow(ScramUser user) {
+        if (built.followedUsers().containsKey(user.name()))
+            built = built.withFollowedUsers(built.followedUsers().without(user.name()));
+    }
+
+    void follow(String user) {
+        built = built.withFollowedUsers(built.followedUsers().with(user, true));
+    }
+
     void unsetCredential(ScramUser user) {
+        unfollow(user);
         change(access -> access.withScramCredentials(
                 access.scramCredentials().without(user),
                 access.firstCredentials().without(user)));

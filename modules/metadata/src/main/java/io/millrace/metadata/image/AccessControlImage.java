@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param firstCredentials   see [#firstCredential]; only for passwords that have changed
 /// @param exceededDiskQuotas the topic prefixes whose topics take more than their disk quota. Each has a quota
 /// @param tokens             also the tokens that have expired and are not deleted yet
+/// @param followedUsers      the names of the users whose passwords are as in a backup, and that change or end with
+///                           newer backups; the values are true
 public record AccessControlImage(
         PersistentTreeMap<QuotaEntity, Map<String, Double>> quotas,
         PersistentTreeMap<ScramUser, ScramCredential> scramCredentials,
@@ -21,7 +23,9 @@ public record AccessControlImage(
         AclSet acls,
         TopicPrefixes exceededDiskQuotas,
         DelegationTokens tokens,
-        RevokedSessions revocations) {
+        RevokedSessions revocations,
+        AccessControlMode mode,
+        PersistentTreeMap<String, Boolean> followedUsers) {
 
     static final AccessControlImage NONE = new AccessControlImage(
             PersistentTreeMap.empty(),
@@ -30,7 +34,9 @@ public record AccessControlImage(
             AclSet.EMPTY,
             TopicPrefixes.NONE,
             DelegationTokens.NONE,
-            RevokedSessions.NONE);
+            RevokedSessions.NONE,
+            AccessControlMode.UNSET,
+            PersistentTreeMap.empty());
 
     /// Whether a principal such as `User:ann` has a password here.
     public boolean hasPassword(String principal) {
@@ -78,33 +84,107 @@ public record AccessControlImage(
 
     AccessControlImage withQuotas(PersistentTreeMap<QuotaEntity, Map<String, Double>> quotas) {
         return new AccessControlImage(
-                quotas, scramCredentials, firstCredentials, acls, exceededDiskQuotas, tokens, revocations);
+                quotas,
+                scramCredentials,
+                firstCredentials,
+                acls,
+                exceededDiskQuotas,
+                tokens,
+                revocations,
+                mode,
+                followedUsers);
     }
 
     AccessControlImage withScramCredentials(
             PersistentTreeMap<ScramUser, ScramCredential> scramCredentials,
             PersistentTreeMap<ScramUser, ScramCredential> firstCredentials) {
         return new AccessControlImage(
-                quotas, scramCredentials, firstCredentials, acls, exceededDiskQuotas, tokens, revocations);
+                quotas,
+                scramCredentials,
+                firstCredentials,
+                acls,
+                exceededDiskQuotas,
+                tokens,
+                revocations,
+                mode,
+                followedUsers);
     }
 
     AccessControlImage with(AclSet acls) {
         return new AccessControlImage(
-                quotas, scramCredentials, firstCredentials, acls, exceededDiskQuotas, tokens, revocations);
+                quotas,
+                scramCredentials,
+                firstCredentials,
+                acls,
+                exceededDiskQuotas,
+                tokens,
+                revocations,
+                mode,
+                followedUsers);
     }
 
     AccessControlImage with(TopicPrefixes exceededDiskQuotas) {
         return new AccessControlImage(
-                quotas, scramCredentials, firstCredentials, acls, exceededDiskQuotas, tokens, revocations);
+                quotas,
+                scramCredentials,
+                firstCredentials,
+                acls,
+                exceededDiskQuotas,
+                tokens,
+                revocations,
+                mode,
+                followedUsers);
     }
 
     AccessControlImage with(DelegationTokens tokens) {
         return new AccessControlImage(
-                quotas, scramCredentials, firstCredentials, acls, exceededDiskQuotas, tokens, revocations);
+                quotas,
+                scramCredentials,
+                firstCredentials,
+                acls,
+                exceededDiskQuotas,
+                tokens,
+                revocations,
+                mode,
+                followedUsers);
     }
 
     AccessControlImage with(RevokedSessions revocations) {
         return new AccessControlImage(
-                quotas, scramCredentials, firstCredentials, acls, exceededDiskQuotas, tokens, revocations);
+                quotas,
+                scramCredentials,
+                firstCredentials,
+                acls,
+                exceededDiskQuotas,
+                tokens,
+                revocations,
+                mode,
+                followedUsers);
+    }
+
+    AccessControlImage with(AccessControlMode mode) {
+        return new AccessControlImage(
+                quotas,
+                scramCredentials,
+                firstCredentials,
+                acls,
+                exceededDiskQuotas,
+                tokens,
+                revocations,
+                mode,
+                followedUsers);
+    }
+
+    AccessControlImage withFollowedUsers(PersistentTreeMap<String, Boolean> followedUsers) {
+        return new AccessControlImage(
+                quotas,
+                scramCredentials,
+                firstCredentials,
+                acls,
+                exceededDiskQuotas,
+                tokens,
+                revocations,
+                mode,
+                followedUsers);
     }
 }

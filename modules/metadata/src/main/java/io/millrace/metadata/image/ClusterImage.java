@@ -265,6 +265,7 @@ public final class ClusterImage {
     @SuppressWarnings("ReferenceEquality") // images share these parts until they change
     public boolean hasSameRights(ClusterImage other) {
         return accessControl.acls() == other.accessControl.acls()
+                && accessControl.mode() == other.accessControl.mode()
                 && topics.views() == other.topics.views()
                 && provenance() == other.provenance();
     }

@@ -240,6 +240,8 @@ final class ClusterImageBuilder {
                 accessControl.change(access -> access.with(access.revocations().with(id, expiryMs)));
             case MetadataRecord.SessionExpired(var id) ->
                 accessControl.change(access -> access.with(access.revocations().without(id)));
+            case MetadataRecord.AccessControlSet(var mode) -> accessControl.change(access -> access.with(mode));
+            case MetadataRecord.UserFollowed(var name) -> accessControl.follow(name);
             case ProducerIdsAllocated allocated -> {
                 long end = allocated.end();
                 check(end > properties.nextProducerId(), "producer ids up to " + end + " were already allocated");

@@ -135,6 +135,10 @@ public enum ClusterLevel {
     /// releases cannot read these records.
     public static final ClusterLevel STORED_LOGINS = SPLITS;
 
+    /// The metadata says whether there is access control, and which users follow a backup. Older releases cannot
+    /// read these records.
+    public static final ClusterLevel RECORDED_ACCESS = CHECKED_STORE_CLOCK;
+
     /// The name of the feature in [ClusterProperties#features()].
     public static final String FEATURE = "millrace.version";
 

@@ -98,6 +98,10 @@ final class ImageRecords {
         image.accessControl()
                 .revokedSessions()
                 .forEach((id, expiryMs) -> records.add(new MetadataRecord.SessionRevoked(id, expiryMs)));
+        for (var user : image.accessControl().followedUsers().keySet())
+            records.add(new MetadataRecord.UserFollowed(user));
+        var mode = image.accessControl().mode();
+        if (!mode.equals(AccessControlMode.UNSET)) records.add(new MetadataRecord.AccessControlSet(mode));
         image.owners().forEach((object, ownership) -> records.add(new MetadataRecord.OwnerSet(object, ownership)));
         return List.copyOf(records);
     }

@@ -153,6 +153,12 @@ public sealed interface MetadataRecord {
     /// A revoked session has expired, and need not be remembered.
     record SessionExpired(Uuid id) implements MetadataRecord {}
 
+    /// Access control has moved on to a later stage.
+    record AccessControlSet(AccessControlMode mode) implements MetadataRecord {}
+
+    /// The passwords of a user follow the backups in the object store, until one of them is set or deleted.
+    record UserFollowed(String name) implements MetadataRecord {}
+
     /// A block of producer ids was allocated.
     ///
     /// @param node the node that got the block

@@ -53,7 +53,7 @@ import java.util.List;
 /// image.
 public final class MetadataRecordCodec {
 
-    private static final int LAST_TYPE = 49;
+    private static final int LAST_TYPE = 51;
 
     /// The version of [PartitionCreated] and [PartitionChanged] with a reassignment.
     private static final int REASSIGNMENT_VERSION = 3;
@@ -271,6 +271,14 @@ public final class MetadataRecordCodec {
                 out.uuid(id);
                 yield 49;
             }
+            case MetadataRecord.AccessControlSet(var mode) -> {
+                mode.write(out);
+                yield 50;
+            }
+            case MetadataRecord.UserFollowed(var name) -> {
+                out.text(name);
+                yield 51;
+            }
             case DelegationTokenRemoved(var id) -> {
                 out.uuid(id);
                 yield 24;
@@ -434,6 +442,8 @@ public final class MetadataRecordCodec {
             case 47 -> new DelegationTokenSet(ValueCodecs.delegationToken(in).withGroups(in.list(in::text)));
             case 48 -> new MetadataRecord.SessionRevoked(in.uuid(), in.longNumber());
             case 49 -> new MetadataRecord.SessionExpired(in.uuid());
+            case 50 -> new MetadataRecord.AccessControlSet(AccessControlMode.read(in));
+            case 51 -> new MetadataRecord.UserFollowed(in.text());
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

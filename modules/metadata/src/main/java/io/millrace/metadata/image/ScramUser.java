@@ -5,7 +5,7 @@ package io.millrace.metadata.image;
 /// @param mechanism `SCRAM-SHA-256` or `SCRAM-SHA-512`
 public record ScramUser(String name, String mechanism) implements Comparable<ScramUser> {
 
-    static final String PRINCIPAL_PREFIX = "User:";
+    public static final String PRINCIPAL_PREFIX = "User:";
 
     /// The principal of the user, such as `User:anna`.
     public String principal() {

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.millrace.config.ViewSettings;
+import io.millrace.metadata.command.AccessCommand;
 import io.millrace.metadata.command.AccessCommand.AlterQuotas;
 import io.millrace.metadata.command.AccessCommand.AlterScramCredentials;
 import io.millrace.metadata.command.AccessCommand.CreateAcls;
@@ -35,6 +36,7 @@ import io.millrace.metadata.command.ConfigCommand.SetOwners;
 import io.millrace.metadata.command.ControllerCommand;
 import io.millrace.metadata.command.LoginCommand.AddOwnerGroups;
 import io.millrace.metadata.command.LoginCommand.RevokeSession;
+import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.command.StoreCommand.AdvanceStoreClock;
 import io.millrace.metadata.command.StoreCommand.AdvanceStoreClockFrom;
 import io.millrace.metadata.command.StoreCommand.RemoteLogChange;
@@ -46,6 +48,7 @@ import io.millrace.metadata.command.TopicCommand.DeleteTopics;
 import io.millrace.metadata.command.TopicCommand.NewPartitions;
 import io.millrace.metadata.command.TopicCommand.NewTopic;
 import io.millrace.metadata.command.TopicCommand.TopicRef;
+import io.millrace.metadata.image.AccessControlMode;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeadLetterSources;
@@ -241,6 +244,9 @@ class ChangeCostTest {
                         new CreateDelegationToken(NEW_ID, "User:user-99", true, "User:user-99", List.of(), lifetime)),
                 decided("end a token", new ExpireDelegationToken(tokenId(5), "User:user-5", -1)),
                 decided("note the groups of an owner", new AddOwnerGroups("User:user-5", List.of("Group:finance"))),
+                decided("turn access control on", new AccessCommand.SetAccessControl(AccessControlMode.WITH_ADMIN)),
+                decided("follow a deleted user", new StoreCommand.FollowUsers(List.of("user-5"), List.of())),
+                applied(new MetadataRecord.UserFollowed("user-99")),
                 decided("log out", new RevokeSession(NEW_ID, 1_000)));
     }
 

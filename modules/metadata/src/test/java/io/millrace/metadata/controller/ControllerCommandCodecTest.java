@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.config.TopicSettings;
+import io.millrace.metadata.command.AccessCommand;
 import io.millrace.metadata.command.AccessCommand.AlterQuotas;
 import io.millrace.metadata.command.AccessCommand.AlterScramCredentials;
 import io.millrace.metadata.command.AccessCommand.CreateAcls;
@@ -98,6 +99,7 @@ import io.millrace.metadata.command.TopicCommand.TopicRef;
 import io.millrace.metadata.command.UndoCommand;
 import io.millrace.metadata.command.codec.ControllerCommandCodec;
 import io.millrace.metadata.command.codec.ControllerResponseCodec;
+import io.millrace.metadata.image.AccessControlMode;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.DeadLetterSources;
@@ -263,6 +265,8 @@ class ControllerCommandCodecTest {
                     ID),
             new LoginCommand.AddOwnerGroups("User:a", List.of("Group:c")),
             new LoginCommand.RevokeSession(ID, 5),
+            new AccessCommand.SetAccessControl(AccessControlMode.WITH_ADMIN),
+            new StoreCommand.FollowUsers(List.of("ann"), List.of(new MetadataRecord.UserFollowed("ann"))),
             new ConfigCommand.SetOwners(List.of(
                     new OwnerChange(OwnedObject.topic("a"), "", new Ownership("o", "f", List.of("s"))),
                     new OwnerChange(OwnedObject.subject("b"), "o", null))),

@@ -123,6 +123,7 @@ final class CrowdedCluster {
                 new AclAdded(new Uuid(13, i), acl(principal, "tenant-" + i)),
                 new AclAdded(new Uuid(14, i), acl(principal, "shared")),
                 new DelegationTokenSet(new DelegationToken(tokenId(i), principal, principal, List.of(), times)),
+                new MetadataRecord.UserFollowed("user-" + i),
                 new SessionRevoked(new Uuid(16, i), i == 0 ? -1 : 1_000)));
     }
 

@@ -149,6 +149,10 @@ class MetadataRecordCodecTest {
                             ID, "a", "b", List.of(), new DelegationToken.Times(1, 2, 3), List.of("c"))),
                     "2f011b010203040506070811121314151617180161016200020406010163"),
             Map.entry(new MetadataRecord.SessionRevoked(ID, 1), "3001110102030405060708111213141516171802"),
+            Map.entry(
+                    new MetadataRecord.AccessControlSet(AccessControlMode.WITH_ADMIN),
+                    "32010d02010a557365723a61646d696e"),
+            Map.entry(new MetadataRecord.UserFollowed("a"), "3301020161"),
             Map.entry(new MetadataRecord.SessionExpired(ID), "31011001020304050607081112131415161718"),
             Map.entry(new DelegationTokenRemoved(ID), "18011001020304050607081112131415161718"),
             Map.entry(

@@ -83,6 +83,7 @@ public final class RecordLevels {
             case Forked _ -> ClusterLevel.RECORDED_HISTORY;
             case OwnerSet _, TopicLockSet _, DeletionRecorded _ -> ClusterLevel.UNDO;
             case SplitChanged _ -> ClusterLevel.SPLITS;
+            case MetadataRecord.AccessControlSet _, MetadataRecord.UserFollowed _ -> ClusterLevel.RECORDED_ACCESS;
             case SessionRevoked _, SessionExpired _ -> ClusterLevel.STORED_LOGINS;
         };
     }

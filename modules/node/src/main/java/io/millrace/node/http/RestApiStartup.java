@@ -3,7 +3,6 @@ package io.millrace.node.http;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.client.Call;
 import io.millrace.client.read.NodeFetches;
-import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.HostPort;
 import io.millrace.config.OidcSettings;
@@ -20,7 +19,10 @@ import io.millrace.http.schemas.SchemaAppends;
 import io.millrace.http.schemas.SchemaRecordDecoder;
 import io.millrace.http.schemas.SchemaRecordEncoder;
 import io.millrace.http.schemas.SchemaStore;
+import io.millrace.http.sso.SingleSignOn;
 import io.millrace.link.bridge.runtime.RabbitBridges;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.Loop;
@@ -30,6 +32,7 @@ import io.millrace.node.listener.CurrentLogins;
 import io.millrace.node.listener.KafkaListeners;
 import io.millrace.node.listener.ListenerLogins;
 import io.millrace.node.partition.BrokerRuntime;
+import io.millrace.node.sso.GuardedSignOn;
 import io.millrace.node.sso.OidcLogin;
 import io.millrace.node.sso.StoredRevocations;
 import io.millrace.node.startup.NodeConfig;
@@ -56,6 +59,7 @@ public final class RestApiStartup {
     private final List<Loop> loops;
     private final Clock clock;
     private final Executor files;
+    private final AccessPolicy accessPolicy;
 
     /// @param files reads files and the keys of identity providers; not an event loop
     public RestApiStartup(
@@ -71,6 +75,7 @@ public final class RestApiStartup {
         this.loops = loops;
         this.clock = clock;
         this.files = files;
+        this.accessPolicy = AccessPolicy.of(config.values());
     }
 
     /// @param tls     of the HTTP port, if it has any
@@ -98,7 +103,11 @@ public final class RestApiStartup {
         var anonymous = listeners.anonymousHttpClients(config.values().get(ServerSettings.HTTP_ANONYMOUS_OK));
         var handlers = new HttpSessions.Handlers(
                 broker.saslFrameHandlers()
-                        .apply(sso.isPresent() ? () -> sso.get().addTo(current.get()) : current, checks),
+                        .apply(
+                                sso.isPresent()
+                                        ? () -> hasAccessControl() ? sso.get().addTo(current.get()) : current.get()
+                                        : current,
+                                checks),
                 broker.frameHandler(),
                 sso.isPresent() ? anonymous.withLogins() : anonymous,
                 name -> tls.map(settings -> settings.principal(name)).orElse(KafkaPrincipal.ANONYMOUS));
@@ -122,6 +131,16 @@ public final class RestApiStartup {
                 : Optional.empty();
     }
 
+    /// Without access control, everybody whom the provider admits would be an administrator.
+    public SingleSignOn closedUntilEnforced(SingleSignOn login) {
+        return new GuardedSignOn(login, this::hasAccessControl);
+    }
+
+    private boolean hasAccessControl() {
+        var image = peers.quorum().image();
+        return accessPolicy.isEnforced(image) && image.level().includes(ClusterLevel.USERS);
+    }
+
     /// Sends on channels of its own.
     private HttpSession.UserRequests userRequests(String purpose) {
         var channels = new PeerChannelPool((node, loop) -> peers.channel(node, loop, purpose), loops);
@@ -133,13 +152,13 @@ public final class RestApiStartup {
         schemas.countIn(metrics.sharedHeap());
         metrics.recordFlows(peers.quorum()::image);
         var node = nodeSession("new records", "");
-        var rules = AccessSettings.rules(config.values());
         return new RestApi(
                 sessions,
                 (id, request, timeout) -> node.send(id, Call.of(request).withVersion(NodeFetches.VERSION), timeout),
                 new HttpMembers(peers, loops),
                 new MetricsSources(metrics.samples(), new HttpMetrics(peers, loops.getFirst()), metrics.sharedHeap()),
-                new RecordCodecs(new SchemaRecordEncoder(schemas, rules), new SchemaRecordDecoder(schemas, rules)),
+                new RecordCodecs(
+                        new SchemaRecordEncoder(schemas, accessPolicy), new SchemaRecordDecoder(schemas, accessPolicy)),
                 config.maxHttpRequests());
     }
 
@@ -154,7 +173,7 @@ public final class RestApiStartup {
     }
 
     public SchemaApi schemaApi(KafkaSessions sessions, SchemaStore store) {
-        return new SchemaApi(sessions, store, AccessSettings.rules(config.values()), new AuditLog(clock));
+        return new SchemaApi(sessions, store, accessPolicy, new AuditLog(clock));
     }
 
     /// Bridges to RabbitMQ reach the cluster as the REST API does, but with the rights of this node.

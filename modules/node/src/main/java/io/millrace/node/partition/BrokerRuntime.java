@@ -15,9 +15,9 @@ import io.millrace.link.LinkRuntime;
 import io.millrace.link.cluster.Sources;
 import io.millrace.log.directory.StoredPartition;
 import io.millrace.metadata.balance.StoreHealth;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.PartitionId;
-import io.millrace.model.access.AccessRules;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.Loop;
 import io.millrace.queue.delay.DelayRuntime;
@@ -96,7 +96,7 @@ public record BrokerRuntime(
     /// @param retentionCheckInterval the interval of retention checks
     /// @param requestLimits          limits on single requests
     /// @param logDirs                the current state of each log directory
-    /// @param accessRules            limit what clients may do; null if there is no access control
+    /// @param accessPolicy           limits what clients may do
     /// @param tokenSecrets           the secrets of delegation tokens
     /// @param loggerLevels           the levels of this process's loggers
     /// @param settingsCheck          checks changes of this node's settings
@@ -109,7 +109,7 @@ public record BrokerRuntime(
             ShareCoordinatorConfig shares,
             Duration retentionCheckInterval,
             BrokerContext.RequestLimits requestLimits,
-            @Nullable AccessRules accessRules,
+            AccessPolicy accessPolicy,
             DelegationTokenSecrets tokenSecrets,
             Supplier<List<DiskUsage>> logDirs,
             LoggerLevels loggerLevels,
@@ -150,7 +150,7 @@ public record BrokerRuntime(
                 configs,
                 config.logDirs(),
                 config.requestLimits(),
-                config.accessRules(),
+                config.accessPolicy(),
                 config.tokenSecrets(),
                 config.loggerLevels(),
                 config.settingsCheck(),

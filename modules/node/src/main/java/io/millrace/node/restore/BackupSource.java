@@ -1,7 +1,9 @@
 package io.millrace.node.restore;
 
+import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreSettings;
+import io.millrace.metadata.controller.FollowedUsers;
 import io.millrace.model.Clock;
 import io.millrace.model.Failure;
 import io.millrace.model.Promise;
@@ -19,6 +21,7 @@ import io.millrace.tiering.restore.RestorePlan;
 import io.millrace.tiering.restore.RestoreProgress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -54,11 +57,12 @@ public final class BackupSource implements AutoCloseable {
     ///
     /// @param contents of the store when it was read
     /// @param damaged  the newer backups, each with what is wrong
-    record Found(Backup backup, StoredBackups.Contents contents, List<String> damaged) {
+    /// @param notes    how the users and the access control of `backup` differ from those that it was taken with
+    record Found(Backup backup, StoredBackups.Contents contents, List<String> damaged, List<String> notes) {
 
         /// A read-only cluster has its own groups.
         Found withoutGroups() {
-            return new Found(backup.withGroups(List.of()), contents, damaged);
+            return new Found(backup.withGroups(List.of()), contents, damaged, notes);
         }
     }
 
@@ -98,7 +102,8 @@ public final class BackupSource implements AutoCloseable {
     }
 
     /// @param atMs see [RestoreOptions#atMs]
-    Found find(@Nullable Long atMs) throws StartupException, InterruptedException {
+    /// @param settings that the node was started with
+    Found find(@Nullable Long atMs, ConfigValues settings) throws StartupException, InterruptedException {
         var contents = require(stored::allContents);
         if (contents.candidates().isEmpty())
             throw failure(
@@ -119,7 +124,39 @@ public final class BackupSource implements AutoCloseable {
         var backup = search.backup();
         if (backup == null)
             throw failure("all its backups are damaged (%s)".formatted(String.join("; ", search.damaged())));
-        return new Found(backup, contents, search.damaged());
+        var found = new Found(backup, contents, search.damaged(), List.of());
+        return atMs == null ? found : withNewestUsers(found, settings);
+    }
+
+    /// A restore to an earlier time brings back neither deleted users nor old passwords, and does not open the cluster.
+    private Found withNewestUsers(Found found, ConfigValues settings) throws StartupException, InterruptedException {
+        var earlier = found.backup().image();
+        var later = BackupKey.newestFirst(found.contents().all()).stream()
+                .filter(key -> key.clusterId().equals(earlier.clusterId()) && key.index() > earlier.index())
+                .toList();
+        if (later.isEmpty()) return found;
+        var newest = require(() -> stored.readNewest(later)).backup();
+        if (newest == null)
+            return new Found(
+                    found.backup(),
+                    found.contents(),
+                    found.damaged(),
+                    List.of("WARNING: no later backup can be read, so it is unknown which users were deleted since"));
+        var image = FollowedUsers.update(earlier, newest.image());
+        var notes = new ArrayList<String>();
+        if (newest.image().accessControl().mode().isEnforced()
+                && !earlier.accessControl().mode().isEnforced()) {
+            if (!image.accessControl().mode().isEnforced() && !settings.isSet(AccessSettings.AUTHORIZER.name()))
+                throw failure(
+                        "the cluster has got access control after that backup, which is too old to record it. Add --set "
+                                + AccessSettings.AUTHORIZER.name() + "=" + AccessSettings.STANDARD_AUTHORIZER);
+            notes.add("access control was turned on later, and stays on; ACLs that were added later are missing");
+        }
+        var deleted = FollowedUsers.names(earlier).stream()
+                .filter(user -> image.accessControl().passwordsOfUser(user).isEmpty())
+                .toList();
+        if (!deleted.isEmpty()) notes.add("users that were deleted later stay deleted: " + String.join(", ", deleted));
+        return new Found(found.backup().withImage(image), found.contents(), found.damaged(), notes);
     }
 
     /// Watches the store until its owner has taken no backup for a while. The wall clock decides only if the

@@ -21,7 +21,7 @@ public final class DryRun {
     public static DryRun of(ConfigValues settings, RestoreOptions options, Clock clock, Pause pause)
             throws StartupException, InterruptedException {
         try (var source = BackupSource.open(settings, clock, pause)) {
-            var found = source.find(options.atMs());
+            var found = source.find(options.atMs(), settings);
             AccessControlCheck.check(settings, found.backup().image());
             return new DryRun(Restore.plan(source, found, settings));
         }

@@ -110,7 +110,7 @@ public final class Restore implements AutoCloseable {
             throw StartupException.of(
                     "cannot restore into %s, and nothing was changed: it is not empty (%s). Choose another --data"
                             .formatted(dataDir, otherFile.get().getFileName()));
-        var found = source.find(options.atMs());
+        var found = source.find(options.atMs(), settings);
         AccessControlCheck.check(settings, found.backup().image());
         var owner = found.contents().owner();
         if (!isReadOnly && !owner.equals(clusterId) && !owner.equals(options.takeOver())) {

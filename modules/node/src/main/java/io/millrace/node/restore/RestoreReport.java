@@ -29,6 +29,7 @@ record RestoreReport(String location, BackupSource.Found found, RestorePlan plan
         lines.add("%s from %s, as of its backup of %s".formatted(what, location, time(backup.wallMs())));
         for (var damaged : found.damaged()) lines.add("  WARNING: a newer backup is damaged: " + damaged);
         lines.add("  " + counts(backup));
+        for (var note : found.notes()) lines.add("  " + note);
         var empty = new ArrayList<String>();
         for (var topic : topics()) {
             if (Stream.of(found.backup(), backup)

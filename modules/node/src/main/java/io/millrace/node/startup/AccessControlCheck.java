@@ -3,8 +3,10 @@ package io.millrace.node.startup;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.Listeners;
+import io.millrace.metadata.image.AccessControlMode;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ResourceType;
 import java.util.stream.Stream;
@@ -20,7 +22,7 @@ public final class AccessControlCheck {
 
     /// Whether neither the settings nor an ACL let anybody change the rights of others.
     static boolean hasNoAdministrator(ConfigValues values, ClusterImage image) {
-        var rules = AccessSettings.rules(values);
+        var rules = AccessPolicy.of(values).rules(image);
         if (rules == null || !rules.superUsers().isEmpty()) return false;
         var acls = image.accessControl().acls();
         var named = acls.ofType(ResourceType.CLUSTER).stream().map(Acl::principal);
@@ -42,7 +44,7 @@ public final class AccessControlCheck {
                         + "--insecure (insecure.ok=true); http.insecure.ok=true opens only the HTTP port")
                 .formatted(
                         String.join(", ", open.stream().map(Object::toString).toList()),
-                        AccessSettings.rules(values) == null ? " and do everything" : "");
+                        AccessPolicy.of(values).isEnforced(image) ? "" : " and do everything");
     }
 
     /// @param image the metadata after this node was activated
@@ -61,8 +63,13 @@ public final class AccessControlCheck {
         if (hasAccessControl && !problem.isEmpty()) throw StartupException.usage(problem);
         if (hasNoAdministrator(values, image))
             LOG.warn("nobody may change users and ACLs: set super.users, such as User:admin, and start the node again");
-        boolean isTurnedOff = values.isSet(AccessSettings.AUTHORIZER.name());
-        boolean hasAcls = !image.accessControl().acls().byId().isEmpty();
+        boolean isTurnedOff = AccessPolicy.of(values).authorizer() == AccessPolicy.Authorizer.OFF;
+        if (isTurnedOff && image.accessControl().mode().isEnforced())
+            LOG.warn("the cluster has access control, but the clients of this node may do everything, because "
+                    + "authorizer.class.name is set to nothing here");
+        // ACLs that the metadata does not account for are enforced by the settings of the other nodes
+        boolean hasAcls = !image.accessControl().acls().byId().isEmpty()
+                && image.accessControl().mode().equals(AccessControlMode.UNSET);
         if (!hasAccessControl && !isTurnedOff && hasAcls)
             throw StartupException.usage(
                     "the cluster has ACLs, and this node would let every client do everything: set "

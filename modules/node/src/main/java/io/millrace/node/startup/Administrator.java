@@ -5,11 +5,16 @@ import io.millrace.certificate.CertifiedKey;
 import io.millrace.certificate.SecretFile;
 import io.millrace.metadata.command.AccessCommand.AlterScramCredentials;
 import io.millrace.metadata.command.AccessCommand.ScramChange;
+import io.millrace.metadata.command.AccessCommand.SetAccessControl;
+import io.millrace.metadata.command.ControllerCommand;
 import io.millrace.metadata.command.ControllerResponse.Refused;
-import io.millrace.metadata.command.ControllerResponse.ScramAltered;
+import io.millrace.metadata.image.AccessControlMode;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.net.Loop;
 import io.millrace.quorum.Quorum;
 import java.io.IOException;
@@ -44,7 +49,7 @@ public record Administrator(Path dataDir, SettingsFiles files, boolean areUsersL
         MISSING
     }
 
-    public static final String NAME = "admin";
+    public static final String NAME = AccessControlMode.ADMIN;
 
     private static final String MECHANISM = ScramMechanism.SCRAM_SHA_512.mechanismName();
     private static final int ITERATIONS = 8_192;
@@ -77,22 +82,25 @@ public record Administrator(Path dataDir, SettingsFiles files, boolean areUsersL
         return directory.resolve("ca.pem");
     }
 
-    /// Creates the user, if this node has started the cluster and that has no administrator.
+    /// Creates the user, if this node has started the cluster and that has no administrator. A new cluster gets access
+    /// control first, so that it never has this user without it.
     ///
-    /// @param address         where clients connect
-    /// @param areUsersLimited whether this node has access control
+    /// @param address where clients connect
     /// @throws StartupException when the cluster cannot have users yet
     public static Administrator createIfNecessary(
-            Path dataDir, ClusterKeyFile keyFile, Endpoint address, boolean areUsersLimited, Quorum quorum, Loop loop)
+            Path dataDir, ClusterKeyFile keyFile, Endpoint address, AccessPolicy policy, Quorum quorum, Loop loop)
             throws StartupException, InterruptedException {
         boolean exists = !quorum.image().accessControl().passwordsOfUser(NAME).isEmpty();
         var authority = CertificateAuthority.ofCluster(keyFile.key().token());
         if (!isMissing(dataDir, keyFile.isFirstNode(), exists)) {
-            var existing = new Administrator(dataDir, find(dataDir, keyFile.isFirstNode()), areUsersLimited);
+            var existing =
+                    new Administrator(dataDir, find(dataDir, keyFile.isFirstNode()), policy.isEnforced(quorum.image()));
             existing.writeAuthority(authority);
             return existing;
         }
-        var created = new Administrator(dataDir, SettingsFiles.NEW, areUsersLimited);
+        boolean closes = getsAccessControl(policy, quorum.image());
+        if (closes) submit(new SetAccessControl(AccessControlMode.WITH_ADMIN), quorum, loop);
+        var created = new Administrator(dataDir, SettingsFiles.NEW, closes || policy.isEnforced(quorum.image()));
         var password = randomPassword();
         try {
             created.writeSettings(address, authority, password);
@@ -101,18 +109,28 @@ public record Administrator(Path dataDir, SettingsFiles files, boolean areUsersL
         }
         var command = new AlterScramCredentials(
                 List.of(new ScramChange(new ScramUser(NAME, MECHANISM), credential(password))));
+        submit(command, quorum, loop);
+        created.writeAuthority(authority);
+        return created;
+    }
+
+    /// Whether a cluster gets access control with this user. That must lock out no client, so the cluster has no
+    /// other users, and no other node through which clients may be using its topics.
+    static boolean getsAccessControl(AccessPolicy policy, ClusterImage image) {
+        boolean mayHaveClients = !image.accessControl().scramCredentials().isEmpty()
+                || (image.nodes().size() > 1 && image.topics().stream().anyMatch(topic -> !topic.isInternal()));
+        return policy.authorizer() != AccessPolicy.Authorizer.OFF
+                && image.level().includes(ClusterLevel.RECORDED_ACCESS)
+                && !mayHaveClients;
+    }
+
+    private static void submit(ControllerCommand command, Quorum quorum, Loop loop)
+            throws StartupException, InterruptedException {
         var response = BlockingLoopCall.await(loop, () -> quorum.submit(command, loop), "the metadata quorum", TIMEOUT);
-        return switch (response) {
-            case ScramAltered _ -> {
-                created.writeAuthority(authority);
-                yield created;
-            }
-            case Refused refused ->
-                throw StartupException.of(
-                        "clients cannot log in: %s For that, start this node with --listen 127.0.0.1:9092 once"
-                                .formatted(refused.message()));
-            default -> throw new IllegalStateException("unexpected response of the controller: " + response);
-        };
+        if (response instanceof Refused refused)
+            throw StartupException.of(
+                    "clients cannot log in: %s For that, start this node with --listen 127.0.0.1:9092 once"
+                            .formatted(refused.message()));
     }
 
     /// Whether the user has to be created. An administrator who was deleted does not come back.

@@ -37,6 +37,7 @@ public final class ClientActivity {
 
     static final int MAX_ERRORS = 8;
     private static final int MAX_GROUPS = 4;
+    private static final int MAX_TRANSACTIONAL_IDS = 4;
 
     private static final int MAX_MESSAGE_CHARS = 300;
 
@@ -62,6 +63,7 @@ public final class ClientActivity {
     private final SequencedMap<ClientError.Kind, Occurrences> errors = new LinkedHashMap<>();
 
     private final SequencedSet<String> soughtGroups = new LinkedHashSet<>();
+    private final SequencedSet<String> transactionalIds = new LinkedHashSet<>();
     private final FirstOffsets firstOffsets = new FirstOffsets();
     private final ParentFetches parentFetches = new ParentFetches();
     private final RecentLookups lookups = new RecentLookups();
@@ -134,6 +136,15 @@ public final class ClientActivity {
     /// The client has asked for the coordinator of a group.
     public void onGroupSought(String group) {
         if (group.length() <= MAX_NAME_CHARS) remember(soughtGroups, group, MAX_GROUPS);
+    }
+
+    /// The client has written in a transaction.
+    public void onTransactionalIdUsed(String id) {
+        if (id.length() <= MAX_NAME_CHARS) remember(transactionalIds, id, MAX_TRANSACTIONAL_IDS);
+    }
+
+    public List<String> transactionalIds() {
+        return List.copyOf(transactionalIds);
     }
 
     /// A fetch names this offset.

@@ -4,6 +4,7 @@ import io.millrace.metadata.command.ControllerCommand;
 import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.controller.AdoptedTopics;
+import io.millrace.metadata.controller.FollowedUsers;
 import io.millrace.model.Promise;
 import io.millrace.model.Task;
 import java.util.ArrayList;
@@ -90,10 +91,11 @@ final class BackupAdoption {
                 return Task.failed("all newer backups are damaged: " + String.join("; ", search.damaged()));
             for (var damaged : search.damaged()) LOG.warn("a backup is damaged: {}", damaged);
             LOG.info(
-                    "the recovered metadata ends at index {}: tiered topics are taken from the backup of index {}",
+                    "the recovered metadata ends at index {}: users and tiered topics are taken from the backup of index {}",
                     surviving.index(),
                     backup.image().index());
-            var commands = new ArrayList<StoreCommand>(AdoptedTopics.commands(cluster.image(), backup.image()));
+            var commands = new ArrayList<StoreCommand>(FollowedUsers.commands(cluster.image(), backup.image()));
+            commands.addAll(AdoptedTopics.commands(cluster.image(), backup.image()));
             commands.add(new StoreCommand.CompleteRecovery(newer.getFirst().clockMs()));
             return Task.of(commands);
         });

@@ -3,6 +3,7 @@ package io.millrace.tiering.backup;
 import io.millrace.metadata.command.ControllerCommand;
 import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.controller.FollowedTopics;
+import io.millrace.metadata.controller.FollowedUsers;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.Promise;
 import io.millrace.model.Result;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings a read-only cluster up to the newest backup of the store's owner: topics, remote logs and schemas.
+/// Brings a read-only cluster up to the newest backup of the store's owner: users, topics, remote logs and schemas.
 /// Writes nothing to the store. Belongs to one event loop.
 final class BackupFollower {
 
@@ -60,13 +61,22 @@ final class BackupFollower {
                 if (backup == null)
                     return Task.failed(
                             search.needsNewerRelease() ? "only a newer release can read them" : "all are damaged");
-                return follow(backup).map(_ -> {
+                return followUsers(backup).then(_ -> follow(backup)).map(_ -> {
                     followedKey = candidates.getFirst();
                     long clockMs = backup.image().remoteLogs().clock().nowMs();
                     return new StoreClock(clockMs, clockMs, backup.wallMs());
                 });
             });
         });
+    }
+
+    /// An older backup than the last may have a password that was replaced since.
+    private Task<?> followUsers(Backup source) {
+        var image = cluster.image();
+        if (source.wallMs() < image.remoteLogs().clock().backupWallMs()) return Task.done();
+        return fileThread
+                .run(() -> Result.of(FollowedUsers.commands(image, source.image())))
+                .then(commands -> Task.forEach(commands, this::send));
     }
 
     /// Schemas come before the records that need them, unless their topic is new. Records do not wait for schemas

@@ -17,6 +17,7 @@ import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Node;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.NodeRoles;
 import io.millrace.model.Promise;
@@ -384,7 +385,7 @@ final class ClusterNode {
                             CoordinatorConfigs.SHARES,
                             Duration.ofSeconds(1),
                             new BrokerContext.RequestLimits(1 << 20, 100, 100, 2_000, true),
-                            null,
+                            AccessPolicy.DEFAULT,
                             DelegationTokenSecrets.NONE,
                             () -> List.of(new DiskUsage(DATA_DIR, -1, -1, logDirectories.status())),
                             LoggerLevels.NONE,

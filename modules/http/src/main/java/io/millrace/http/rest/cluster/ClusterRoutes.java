@@ -6,6 +6,7 @@ import io.millrace.client.cluster.ClusterState.Quorum;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.cluster.PartitionHealth;
 import io.millrace.client.cluster.ToleranceText;
+import io.millrace.client.security.AccessControl;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RemedyFields;
@@ -17,6 +18,7 @@ import io.millrace.model.tolerance.ToleranceReport;
 import io.millrace.wire.LogDirStatusField;
 import io.millrace.wire.ReplicaCounts;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -89,7 +91,8 @@ public final class ClusterRoutes {
         var kafka = request.kafka();
         var cluster = ClusterState.of(kafka);
         var level = kafka.image().level();
-        var problems = ClusterProblem.find(cluster, level);
+        var problems = new ArrayList<>(ClusterProblem.find(cluster, level));
+        AccessControl.findProblem(kafka).ifPresent(problems::add);
         var health = PartitionHealth.ofMetadata(ClusterState.partitionsOf(cluster.topics()));
         var tolerance = cluster.quorum().flatMap(Quorum::leader).isPresent()
                 ? ClusterState.describeTolerance(kafka)

@@ -252,13 +252,7 @@ public final class Problem extends Exception {
             case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE ->
                 new Problem(413, "too large", detail, "the topic's max.message.bytes is the limit", code.name());
             case SECURITY_DISABLED ->
-                new Problem(
-                        400,
-                        "no access control",
-                        detail,
-                        "to turn it on, start the nodes with --set "
-                                + "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                        code.name());
+                new Problem(400, "no access control", detail, "to turn it on: POST /api/v1/acls/enable", code.name());
             case DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_OWNER_MISMATCH ->
                 new Problem(
                         403,

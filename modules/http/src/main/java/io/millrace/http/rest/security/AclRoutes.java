@@ -1,6 +1,7 @@
 package io.millrace.http.rest.security;
 
 import io.millrace.client.plan.Plan;
+import io.millrace.client.security.AccessControl;
 import io.millrace.client.security.Acls;
 import io.millrace.client.security.TypedAcls;
 import io.millrace.http.rest.route.DryRun;
@@ -37,6 +38,8 @@ public final class AclRoutes {
     public static final Set<String> DELETE_PARAMETERS =
             Stream.concat(FIELDS.stream(), DryRun.PARAMETERS.stream()).collect(Collectors.toUnmodifiableSet());
 
+    public static final Set<String> ENABLE_PARAMETERS = Set.of("dry_run", DryRun.ALLOW_LOSS, "prepare");
+
     /// Reads a field; empty if it is missing.
     @FunctionalInterface
     private interface Fields {
@@ -62,6 +65,14 @@ public final class AclRoutes {
         var created = toJson(acl);
         if (!plan.warnings().isEmpty()) created.put("warnings", plan.warnings());
         return DryRun.run(request, plan, _ -> RestResponse.ofTree(201, created));
+    }
+
+    /// `POST acls/enable`.
+    public static RestResponse enable(RestRequest request) throws Problem, IOException, InterruptedException {
+        boolean prepares = request.flag("prepare", false);
+        var plan = prepares ? AccessControl.prepare(request.kafka()) : AccessControl.enable(request.kafka());
+        boolean isEnabled = !prepares || plan.steps().isEmpty();
+        return DryRun.run(request, plan, _ -> RestResponse.ofTree(200, Map.of("enabled", isEnabled)));
     }
 
     /// Deletes exactly one ACL: the parameters are its fields.

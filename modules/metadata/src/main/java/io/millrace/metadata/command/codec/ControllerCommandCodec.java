@@ -1,5 +1,6 @@
 package io.millrace.metadata.command.codec;
 
+import io.millrace.metadata.command.AccessCommand;
 import io.millrace.metadata.command.AccessCommand.AlterQuotas;
 import io.millrace.metadata.command.AccessCommand.AlterScramCredentials;
 import io.millrace.metadata.command.AccessCommand.CreateAcls;
@@ -48,6 +49,7 @@ import io.millrace.metadata.command.TopicCommand.CreationDefaults;
 import io.millrace.metadata.command.TopicCommand.DeleteTopics;
 import io.millrace.metadata.command.TopicCommand.ReportScannedDeadLetters;
 import io.millrace.metadata.command.UndoCommand;
+import io.millrace.metadata.image.AccessControlMode;
 import io.millrace.metadata.image.AclCodec;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Deletion;
@@ -156,6 +158,7 @@ public final class ControllerCommandCodec {
             case TopicCommand.ChangeSplit _ -> ClusterLevel.SPLITS;
             case LoginCommand.CreateTokenWithGroups _, LoginCommand.AddOwnerGroups _, LoginCommand.RevokeSession _ ->
                 ClusterLevel.STORED_LOGINS;
+            case AccessCommand.SetAccessControl _, StoreCommand.FollowUsers _ -> ClusterLevel.RECORDED_ACCESS;
             case StoreCommand.AdvanceStoreClockFrom _ -> ClusterLevel.CHECKED_STORE_CLOCK;
         };
     }
@@ -304,6 +307,11 @@ public final class ControllerCommandCodec {
                 yield 92;
             }
             case StoreCommand.CompleteRestore() -> 44;
+            case StoreCommand.FollowUsers(var users, var source) -> {
+                out.list(users, out::text);
+                out.bytes(ByteBuffer.wrap(MetadataRecordCodec.encode(source)));
+                yield 94;
+            }
             case StoreCommand.FollowTopics(var source) -> {
                 out.bytes(ByteBuffer.wrap(MetadataRecordCodec.encode(source)));
                 yield 45;
@@ -399,6 +407,10 @@ public final class ControllerCommandCodec {
                 LoginCommandCodec.write(token, out);
                 yield 28;
             }
+            case AccessCommand.SetAccessControl(var mode) -> {
+                mode.write(out);
+                yield 93;
+            }
             case LoginCommand login -> LoginCommandCodec.write(login, out);
             case RenewDelegationToken(var id, var client, long periodMs) -> {
                 out.uuid(id);
@@ -458,6 +470,8 @@ public final class ControllerCommandCodec {
             case 26 -> new DeleteAcls(in.list(() -> AclCodec.filter(in)));
             case 27 -> new SetExceededDiskQuotas(in.list(in::text));
             case 28 -> LoginCommandCodec.token(in);
+            case 93 -> new AccessCommand.SetAccessControl(AccessControlMode.read(in));
+            case 94 -> new StoreCommand.FollowUsers(in.list(in::text), MetadataRecordCodec.decode(in.bytes()));
             case 89, 90, 91 -> LoginCommandCodec.read(type, in);
             case 29 -> new RenewDelegationToken(in.uuid(), in.text(), in.longNumber());
             case 30 -> new ExpireDelegationToken(in.uuid(), in.text(), in.longNumber());
