@@ -21,7 +21,7 @@ import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.rights.AccessPolicy.Authorizer;
-import io.millrace.model.activity.ClientIdentity;
+import io.millrace.model.NameText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,8 +147,8 @@ public final class AccessControl {
                     : "needs permission to " + String.join(", ", permissions);
             costs.add(new Cost(
                     Cost.Kind.ACCESS,
-                    ClientIdentity.printable(client, MAX_TEXT_CHARS),
-                    ClientIdentity.printable(text, MAX_TEXT_CHARS),
+                    NameText.printable(client, MAX_TEXT_CHARS),
+                    NameText.printable(text, MAX_TEXT_CHARS),
                     (long) Math.max(1, permissions.size())));
         });
         return costs;
