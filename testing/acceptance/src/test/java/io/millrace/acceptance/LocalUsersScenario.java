@@ -4,14 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.certificate.CertificateAuthority;
+import io.millrace.certificate.CertifiedKey;
+import io.millrace.rpc.ClusterKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Other users of a node's machine find no records in its directories, and no secrets in the process list or in the
 /// output of commands.
@@ -21,6 +26,29 @@ import org.junit.jupiter.api.Test;
 class LocalUsersScenario {
 
     private static final String TOKEN = "7".repeat(64);
+
+    @Test
+    void theTokenCanBeInAFile(@TempDir Path home) throws IOException {
+        var file = Files.writeString(home.resolve("token"), TOKEN + "\n");
+        var authority = CertifiedKey.toPem(
+                CertificateAuthority.ofCluster(ClusterKey.parse(TOKEN).token()).certificate());
+        try (var found = launch(home, file, "cert", "ca");
+                var missing = launch(home, home.resolve("missing"), "start", "--container")) {
+            assertEquals(authority.lines().toList(), found.awaitSuccess().lines());
+            assertEquals(2, missing.awaitExit(Await.DEFAULT_TIMEOUT));
+            assertTrue(missing.transcript().contains("MILLRACE_TOKEN_FILE must name"), missing::transcript);
+        }
+    }
+
+    private static ChildProcess launch(Path home, Path tokenFile, String... arguments) {
+        var environment = Map.of("MILLRACE_AOT", "off", "MILLRACE_TOKEN_FILE", tokenFile.toString());
+        return ChildProcess.start(
+                "millrace",
+                home,
+                Stream.concat(Stream.of(Millrace.launcher().toString()), Stream.of(arguments))
+                        .toList(),
+                environment);
+    }
 
     @Test
     void aNewNodeShowsThemNothing() throws IOException {

@@ -29,7 +29,7 @@ final class ContainerListeners {
 
     private static final String ADVERTISED = ServerSettings.ADVERTISED_LISTENERS.name();
     private static final String PROTOCOL_MAP = ServerSettings.PROTOCOL_MAP.name();
-    private static final String INSECURE = "MILLRACE_INSECURE";
+    static final String INSECURE = "MILLRACE_INSECURE";
     private static final String BITNAMI_INSECURE = "ALLOW_PLAINTEXT_LISTENER";
     private static final int DEFAULT_PORT = 9092;
 

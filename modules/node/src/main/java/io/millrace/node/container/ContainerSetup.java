@@ -38,11 +38,11 @@ public record ContainerSetup(StartupConfig settings, JoinOptions joinOptions, Li
         var unused = new UnusedSettings(draft, listeners);
         unused.removeUnsupported();
         unused.removeWithoutListener(draft.validate().values());
-        files.warnOfUnused(draft);
-        if (container.variable("MILLRACE_TOKEN_FILE").isPresent())
-            draft.warn("MILLRACE_TOKEN_FILE has no effect: set MILLRACE_TOKEN");
         var settings = draft.validate();
-        for (var open : Listeners.of(settings.values()).withoutLogin(settings.values()))
+        var openListeners = Listeners.of(settings.values()).withoutLogin(settings.values());
+        boolean isOpenOnPurpose = container.flag(ContainerListeners.INSECURE).orElse(false);
+        files.checkUnused(draft, isOpenOnPurpose ? List.of() : openListeners);
+        for (var open : openListeners)
             draft.warn("everybody who can reach %s connects without a login, as %s says"
                     .formatted(open, draft.source(ContainerListeners.LISTENERS)));
         return new ContainerSetup(settings, joinOptions, draft.warnings());

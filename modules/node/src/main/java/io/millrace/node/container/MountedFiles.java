@@ -1,5 +1,6 @@
 package io.millrace.node.container;
 
+import io.millrace.config.ListenerSpec;
 import io.millrace.node.startup.StartupException;
 import java.io.File;
 import java.nio.file.Files;
@@ -53,17 +54,28 @@ final class MountedFiles {
         return used.stream().anyMatch(file::startsWith);
     }
 
-    /// Warns of the other files whose names show that they have settings, users or keys.
-    void warnOfUnused(DraftSettings draft) throws StartupException {
+    /// Refuses to start if there is another file whose name shows that it has settings, users or keys, and a
+    /// listener is open: the file may be meant to close it. Otherwise warns of such files.
+    ///
+    /// @param openListeners those without a login, unless the user has asked for that
+    void checkUnused(DraftSettings draft, List<ListenerSpec> openListeners) throws StartupException {
         var values = draft.names().stream().map(draft::text).collect(Collectors.joining("\n"));
-        Stream.concat(CONFIG_DIRECTORIES.stream(), container.mounts().stream().map(Container.Mount::path))
+        var unused = Stream.concat(
+                        CONFIG_DIRECTORIES.stream(), container.mounts().stream().map(Container.Mount::path))
                 .flatMap(place -> files(container.file(place).toFile(), SEARCH_DEPTH))
                 .filter(file -> ABOUT_SECURITY.matcher(file.getName()).matches())
                 .filter(file -> !isUsed(file.toPath()) && !values.contains(file.getPath()))
                 .distinct()
                 .sorted()
-                .forEach(file -> draft.warn(file
-                        + " is not read, so nothing in it restricts clients; see docs/reference/deployment.md#files"));
+                .toList();
+        if (!unused.isEmpty() && !openListeners.isEmpty())
+            throw StartupException.usage(
+                    ("%s is not read, and everybody who can reach %s would connect without a login:"
+                                    + " mount the file where docs/reference/deployment.md#files says, remove it, or set MILLRACE_INSECURE=true")
+                            .formatted(unused.getFirst(), openListeners.getFirst()));
+        for (var file : unused)
+            draft.warn(
+                    file + " is not read, so nothing in it restricts clients; see docs/reference/deployment.md#files");
     }
 
     /// Leaves out the data of nodes, and the hidden directories in which Kubernetes keeps the versions of a

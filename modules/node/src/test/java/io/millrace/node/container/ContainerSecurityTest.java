@@ -175,10 +175,12 @@ class ContainerSecurityTest {
                 "bitnami/kafka/config/certs/kafka.keystore.jks",
                 "config/server.properties"
             })
-    void aFileThatIsNotReadIsLogged(String file) throws Exception {
+    void aFileThatIsNotReadPreventsAnOpenListener(String file) throws Exception {
         container.mount("config");
         container.write(file, "");
-        assertContains(file + " is not read", container.log(OPEN));
+        assertContains(file + " is not read, and everybody", container.refusal(OPEN));
+        assertContains(file + " is not read", container.log(OPEN, "MILLRACE_INSECURE=true"));
+        assertContains(file + " is not read", container.log());
     }
 
     @Test
