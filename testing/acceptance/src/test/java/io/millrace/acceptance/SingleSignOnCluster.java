@@ -70,6 +70,16 @@ final class SingleSignOnCluster implements AutoCloseable {
         nodes.add(ChildProcess.start("node " + (index + 1), directory, command, environment));
     }
 
+    /// The other node is left without a quorum.
+    void killFirstNode() {
+        nodes.getFirst().kill9();
+    }
+
+    void restartFirstNode() throws IOException {
+        start(0);
+        Millrace.awaitReady(nodes.getLast());
+    }
+
     /// Where everybody may do everything.
     String openAddress() {
         return "127.0.0.1:" + openPorts.getFirst();

@@ -183,6 +183,21 @@ class SingleSignOnScenario {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE - 1)
+    void aLogoutWithoutAQuorumSaysSoAndCanBeRepeated() throws Exception {
+        cluster.provider.setGroups("carl", "staff");
+        logIn("carl", "#/topics");
+        cluster.killFirstNode();
+        browser.clickText("Log out");
+        browser.awaitText("dialog", "could not record the logout");
+
+        cluster.restartFirstNode();
+        browser.clickText("Try again");
+        browser.clickText("Sign out");
+        assertEquals("Log in", browser.text("dialog h2"));
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void sessionsOutlastTheProviderAndNewLoginsSayThatItIsDown() {
         cluster.provider.setGroups("bill", "staff");

@@ -31,6 +31,22 @@ public interface SingleSignOn {
     /// Asks the provider whether the user may go on, and with which groups.
     Session renew(String ticket) throws Problem, InterruptedException;
 
-    /// Ends a session at all nodes. Returns the page that the browser opens next.
-    URI logout(String ticket) throws Problem, InterruptedException;
+    /// The outcome of a logout.
+    ///
+    /// @param page       that the browser opens next
+    /// @param isRecorded false if the cluster has not confirmed the logout, so that copies of the session may last
+    record Logout(URI page, boolean isRecorded) {
+
+        /// What the user is told unless the logout is recorded. The console recognises its title.
+        public static Problem notRecorded() {
+            return Problem.of(
+                    503,
+                    "logout not recorded",
+                    "the cluster could not record the logout, so a copy of this session stays valid until it expires",
+                    "try again; the log of the node has the reason");
+        }
+    }
+
+    /// Ends a session at all nodes. Can be repeated.
+    Logout logout(String ticket) throws Problem, InterruptedException;
 }

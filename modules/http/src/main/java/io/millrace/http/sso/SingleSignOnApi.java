@@ -54,7 +54,7 @@ public final class SingleSignOnApi implements HttpHandler {
     private RestResponse respond(HttpExchange exchange) throws IOException {
         try {
             BrowserRequests.check(exchange);
-            return RestResponse.ofTree(200, bodies.read(exchange, body -> run(exchange, parse(body))));
+            return bodies.read(exchange, body -> run(exchange, parse(body)));
         } catch (Problem problem) {
             return RestResponse.problem(problem);
         } catch (InterruptedException _) {
@@ -63,18 +63,17 @@ public final class SingleSignOnApi implements HttpHandler {
         }
     }
 
-    private Object run(HttpExchange exchange, Input input) throws Problem, InterruptedException {
+    private RestResponse run(HttpExchange exchange, Input input) throws Problem, InterruptedException {
         var step = exchange.getRequestMethod() + " " + exchange.getRequestURI().getRawPath();
-        if (step.equals("GET /sso/status")) return Map.of("enabled", true);
+        if (step.equals("GET /sso/status")) return RestResponse.ofTree(200, Map.of("enabled", true));
         if (!stepPermits.tryAcquire())
             throw Problem.of(503, "busy", "too many logins wait for the identity provider", "retry later");
         try {
             return switch (step) {
-                case "POST /sso/start" -> toJson(login.start());
-                case "POST /sso/finish" -> toJson(finish(exchange, input));
-                case "POST /sso/renew" -> toJson(login.renew(input.ticket()));
-                case "POST /sso/logout" ->
-                    Map.of("url", login.logout(input.ticket()).toString());
+                case "POST /sso/start" -> respond(login.start());
+                case "POST /sso/finish" -> respond(finish(exchange, input));
+                case "POST /sso/renew" -> respond(login.renew(input.ticket()));
+                case "POST /sso/logout" -> respond(login.logout(input.ticket()));
                 default -> throw Problem.of(404, "no such path", step + " does not exist", "");
             };
         } finally {
@@ -91,12 +90,21 @@ public final class SingleSignOnApi implements HttpHandler {
         return session;
     }
 
-    private static Object toJson(SingleSignOn.Attempt attempt) {
-        return Json.object("url", attempt.url().toString(), "ticket", attempt.ticket());
+    private static RestResponse respond(SingleSignOn.Attempt attempt) {
+        return RestResponse.ofTree(200, Json.object("url", attempt.url().toString(), "ticket", attempt.ticket()));
     }
 
-    private static Object toJson(SingleSignOn.Session session) {
-        return Json.object("user", session.user(), "token", session.token(), "ticket", session.ticket());
+    private static RestResponse respond(SingleSignOn.Session session) {
+        return RestResponse.ofTree(
+                200, Json.object("user", session.user(), "token", session.token(), "ticket", session.ticket()));
+    }
+
+    /// A refusal has the provider's page too, because the user can still log out there.
+    private static RestResponse respond(SingleSignOn.Logout logout) {
+        var url = logout.page().toString();
+        return logout.isRecorded()
+                ? RestResponse.ofTree(200, Map.of("url", url))
+                : RestResponse.problem(SingleSignOn.Logout.notRecorded()).with("Location", url);
     }
 
     private static Input parse(byte[] body) throws Problem {

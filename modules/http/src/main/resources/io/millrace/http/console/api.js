@@ -13,9 +13,10 @@ const UNKNOWN_OUTCOME = {
 };
 
 export class Problem extends Error {
-  constructor(status, document) {
+  constructor(status, document, location = null) {
     super(document.detail || document.message || document.error || `status ${status}`);
     this.status = status;
+    this.location = location;
     this.title = document.title || '';
     this.next = document.next || '';
     this.code = document.code || '';
@@ -141,7 +142,7 @@ export async function sendOnce(method, target, {query, body, signal, type} = {})
     content = {detail: response.status === 413 ? 'the request is too large for the proxy' : `the response is not JSON (status ${response.status})`};
   }
   if (response.ok) return content;
-  throw new Problem(response.status, content);
+  throw new Problem(response.status, content, response.headers.get('Location'));
 }
 
 export const get = (target, query, signal) => send('GET', target, {query, signal});

@@ -1,7 +1,7 @@
 // The frame of the console: pages by address, the login, and the banner with what is wrong.
 
 import {h, div, replace, every, button, anchor} from './dom.js';
-import {get, login, logout, userName, whenLoginIsRequired} from './api.js';
+import {get, login, logout, sessionTicket, userName, whenLoginIsRequired} from './api.js';
 import {openDialog, field, input} from './dialog.js';
 import {problemText} from './problem.js';
 import {showProblems} from './banner.js';
@@ -147,8 +147,26 @@ function leave() {
   current.abort();
   cluster.abort();
   main.replaceChildren();
-  signOut().catch(problem => askForLogin(`You are logged out here, but not at the identity provider: ${problem.message}`));
+  const ticket = sessionTicket();
+  signOut(ticket).catch(problem => {
+    // without a response, nothing shows that the logout is recorded
+    if (problem.title === 'logout not recorded' || !problem.title) offerToRepeatLogout(ticket, problem);
+    else askForLogin(`You are logged out here, but not at the identity provider: ${problem.message}`);
+  });
   showSession();
+}
+
+function offerToRepeatLogout(ticket, {message, location: page}) {
+  openDialog({
+    title: 'The logout is not complete',
+    action: 'Try again',
+    closable: false,
+    content: [
+      h('p', null, `You are logged out in this tab, but ${message}.`),
+      button('Continue anyway', () => page ? location.assign(page) : location.reload()),
+    ],
+    submit: () => signOut(ticket),
+  });
 }
 
 /// Keeps the banner up to date.

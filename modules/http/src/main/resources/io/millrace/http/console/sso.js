@@ -1,6 +1,6 @@
 // Single sign-on: the way to the identity provider and back.
 import {h, replace} from './dom.js';
-import {loginWithSession, logout, sendOnce, sessionTicket} from './api.js';
+import {loginWithSession, logout, sendOnce} from './api.js';
 import {problemText} from './problem.js';
 
 const ATTEMPT = 'millrace.attempt' + location.pathname;
@@ -34,8 +34,8 @@ export async function finishSignOn() {
 }
 
 /// Logs out of this tab, and then at the provider if the login is from there.
-export async function signOut() {
-  const ticket = sessionTicket();
+/// After a failure, it can be repeated with the same `ticket`.
+export async function signOut(ticket) {
   logout();
   if (ticket) location.assign((await sendOnce('POST', '/sso/logout', {body: {ticket}})).url);
   else location.reload();

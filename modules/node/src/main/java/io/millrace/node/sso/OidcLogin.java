@@ -158,15 +158,22 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
     }
 
     @Override
-    public URI logout(String ticket) throws Problem, InterruptedException {
+    public Logout logout(String ticket) throws Problem, InterruptedException {
         var last = renewal(ticket);
         // first, because the provider may be down
         boolean isRevoked = revoked.add(last.session(), RENEWAL_LIFETIME.plus(MAX_TOKEN_LIFETIME));
+        try {
+            return new Logout(logoutAtProvider(last), isRevoked);
+        } catch (Problem problem) {
+            throw isRevoked ? problem : Logout.notRecorded();
+        }
+    }
+
+    private URI logoutAtProvider(Renewal last) throws Problem, InterruptedException {
         var provider = OidcProvider.discover(client, requests);
         try {
             if (!last.refreshToken().isEmpty()) provider.revoke(new RefreshToken(last.refreshToken()));
         } catch (Problem problem) {
-            if (!isRevoked) throw problem;
             // only the ticket has the refresh token, and the browser must still log out at the provider
             LOG.warn("a refresh token was not revoked: {}", problem.getMessage());
         }

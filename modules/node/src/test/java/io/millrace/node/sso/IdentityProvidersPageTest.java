@@ -194,6 +194,7 @@ class IdentityProvidersPageTest implements RevokedSessions {
         try (var console = console()) {
             var query = console.logout(
                             logIn(console, "'sub':'1', 'email':'ann'").ticket())
+                    .page()
                     .getRawQuery();
             assertTrue(query.contains("client_id=console"), query);
             assertTrue(query.endsWith("&logout_uri=https%3A%2F%2Fmillrace.example.com%2F"), query);

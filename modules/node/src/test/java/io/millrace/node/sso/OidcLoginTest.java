@@ -1,6 +1,7 @@
 package io.millrace.node.sso;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,6 +42,7 @@ class OidcLoginTest implements Clock, RevokedSessions {
     private final Map<String, String> settings = new HashMap<>();
     private final String issuer = provider.issuer();
     private final Set<Uuid> revoked = new HashSet<>();
+    private boolean hasQuorum = true;
     private final OidcLogin login;
     private final SingleSignOn.Attempt attempt;
     private final String query;
@@ -212,11 +214,31 @@ class OidcLoginTest implements Clock, RevokedSessions {
     @Test
     void aLogoutNamesTheClientAndEndsAllTokensOfTheSession() throws Exception {
         var first = finish(query);
-        var page = login.logout(login.renew(first.ticket()).ticket());
+        var page = login.logout(login.renew(first.ticket()).ticket()).page();
 
         assertTrue(page.getQuery().contains("client_id=console"), page.toString());
         assertInstanceOf(Invalid.class, verify(login, first.token()));
         assertProblem(401, "logged out", () -> login.renew(first.ticket()));
+    }
+
+    @Test
+    void aLogoutThatIsNotRecordedSaysSoAndCanBeRepeated() throws Exception {
+        var session = finish(query);
+        hasQuorum = false;
+        assertFalse(login.logout(session.ticket()).isRecorded());
+        assertInstanceOf(Valid.class, verify(login, session.token()));
+
+        hasQuorum = true;
+        assertTrue(login.logout(session.ticket()).isRecorded());
+        assertInstanceOf(Invalid.class, verify(login, session.token()));
+    }
+
+    @Test
+    void aBrokenProviderDoesNotHideThatALogoutIsNotRecorded() throws Exception {
+        var session = finish(query);
+        hasQuorum = false;
+        documents.clear();
+        assertProblem(503, "could not record", () -> login.logout(session.ticket()));
     }
 
     @Test
@@ -275,7 +297,8 @@ class OidcLoginTest implements Clock, RevokedSessions {
 
     @Override
     public boolean add(Uuid session, Duration period) {
-        return revoked.add(session);
+        if (hasQuorum) revoked.add(session);
+        return hasQuorum;
     }
 
     @Override
