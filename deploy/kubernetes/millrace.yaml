@@ -178,6 +178,12 @@ data:
       esac
     }
 
+    # The metrics have the names of topics and groups. Without a Secret, they need a token that nobody has.
+    configure_metrics() {
+      token=$(printf %s "${METRICS_TOKEN:-}" | tr -d '[:space:]' | sed 's/\\/&&/g')
+      setting monitoring.token "${token:-$(head -c 32 /dev/urandom | sha256sum | cut -c1-64)}"
+    }
+
     configure_location() {
       location=
       if [ -n "${RACK_LABEL:-}${EXTERNAL_SERVICE:-}" ]; then
@@ -198,6 +204,7 @@ data:
     set_security_defaults
     configure_access
     configure_tls
+    if [ -n "${METRICS_LOGIN:-}" ]; then configure_metrics; fi
     configure_location
     if [ -n "${ROLE:-}" ]; then setting process.roles "$ROLE" && setting process.roles.change "${CHANGE_ROLES:-false}"; fi
     setting controller.quorum.voters ''
@@ -310,7 +317,7 @@ spec:
         app.kubernetes.io/instance: millrace
         app.kubernetes.io/part-of: millrace
       annotations:
-        checksum/settings: 31353f23c0390924af163b28b78fb0116fb1837a854c8e0d7ead15dd9da7b89a
+        checksum/settings: a82ba008abd2273330aaa47034335bbf501f4e775c7a2c5630e2480576ec1bb2
     spec:
       serviceAccountName: millrace
       # The preStop hook may copy the replicas of a removed node, or wait for another node. Other stops take seconds.
@@ -368,6 +375,13 @@ spec:
             - {name: STATEFUL_SETS, value: millrace}
             - name: CERTIFICATE_HOSTS
               value: millrace,millrace.$(NAMESPACE),millrace.$(NAMESPACE).svc,millrace.$(NAMESPACE).svc.cluster.local,$(POD).millrace-nodes,$(POD).millrace-nodes.$(NAMESPACE),$(POD).millrace-nodes.$(NAMESPACE).svc,$(POD).millrace-nodes.$(NAMESPACE).svc.cluster.local
+            - {name: METRICS_LOGIN, value: required}
+            - name: METRICS_TOKEN
+              valueFrom:
+                secretKeyRef:
+                  name: millrace-metrics
+                  key: token
+                  optional: true
             - name: MILLRACE_TOKEN
               valueFrom: {secretKeyRef: {name: millrace, key: token}}
             - {name: MILLRACE_COMMAND_CONFIG, value: /tmp/operator.properties}

@@ -125,6 +125,9 @@ restore:
   at: ""
 
 monitoring:
+  # A Secret whose key `token` is the bearer token that /metrics requires. Default: NAME-metrics, which the chart creates
+  # for the ServiceMonitor. Without the Secret, nobody can read the metrics. Tools that use `helm template` need your own.
+  tokenSecret: ""
   # These two need the Prometheus Operator.
   serviceMonitor: {enabled: false, interval: 30s, labels: {}}
   alerts: {enabled: false, labels: {}}

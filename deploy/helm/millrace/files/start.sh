@@ -82,6 +82,12 @@ configure_tls() {
   esac
 }
 
+# The metrics have the names of topics and groups. Without a Secret, they need a token that nobody has.
+configure_metrics() {
+  token=$(printf %s "${METRICS_TOKEN:-}" | tr -d '[:space:]' | sed 's/\\/&&/g')
+  setting monitoring.token "${token:-$(head -c 32 /dev/urandom | sha256sum | cut -c1-64)}"
+}
+
 configure_location() {
   location=
   if [ -n "${RACK_LABEL:-}${EXTERNAL_SERVICE:-}" ]; then
@@ -102,6 +108,7 @@ delete_removed_node
 set_security_defaults
 configure_access
 configure_tls
+if [ -n "${METRICS_LOGIN:-}" ]; then configure_metrics; fi
 configure_location
 if [ -n "${ROLE:-}" ]; then setting process.roles "$ROLE" && setting process.roles.change "${CHANGE_ROLES:-false}"; fi
 setting controller.quorum.voters ''

@@ -116,6 +116,11 @@ volumeMounts:
   {{- end }}
 {{- end }}
 
+{{/* The Secret with the bearer token that /metrics requires. */}}
+{{- define "millrace.metricsSecret" -}}
+{{- .Values.monitoring.tokenSecret | default (print (include "millrace.name" .) "-metrics") }}
+{{- end }}
+
 {{/* The environment with which commands log in. */}}
 {{- define "millrace.loginEnv" -}}
 - name: MILLRACE_TOKEN

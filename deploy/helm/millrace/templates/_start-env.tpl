@@ -24,6 +24,14 @@ pods, or scaling would restart them.
 - {name: STATEFUL_SETS, value: {{ join " " $sets }}}
 - name: CERTIFICATE_HOSTS
   value: {{ join "," $hosts }}
+{{- /* A pod of an earlier chart can restart with this start.sh, and its release lacks the setting. */}}
+- {name: METRICS_LOGIN, value: required}
+- name: METRICS_TOKEN
+  valueFrom:
+    secretKeyRef:
+      name: {{ include "millrace.metricsSecret" $root }}
+      key: token
+      optional: {{ not (or $values.monitoring.tokenSecret $values.monitoring.serviceMonitor.enabled) }}
 {{- if int $values.controllers.replicas }}
 - {name: ROLE, value: {{ $pool.role }}}
 {{- /* A broker gives up its vote only while the controllers run, so `exclusive` must not restart them. */}}

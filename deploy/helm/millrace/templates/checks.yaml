@@ -4,7 +4,7 @@
   "listeners" "external" "advertised.listeners" "external" "ssl.keystore.location" "tls" "ssl.keystore.type" "tls"
   "super.users" "security.superUsers" "authorizer.class.name" "security.acls"
   "allow.everyone.if.no.acl.found" "security.acls" "process.roles" "controllers" "log.dirs" "brokers.storage"
-  "http.listen" "security.https" "monitoring.listen" "monitoring" }}
+  "http.listen" "security.https" "monitoring.listen" "monitoring" "monitoring.token" "monitoring.tokenSecret" }}
 {{- range $setting, $value := $owners }}
   {{- if hasKey $.Values.settings $setting }}
     {{- fail (printf "the chart sets %s: remove it from settings, and see the value %s" $setting $value) }}

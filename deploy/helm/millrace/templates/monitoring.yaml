@@ -1,5 +1,16 @@
 {{- $cluster := include "millrace.name" . }}
 {{- $monitoring := .Values.monitoring }}
+{{- if and $monitoring.serviceMonitor.enabled (not $monitoring.tokenSecret) }}
+{{- $name := include "millrace.metricsSecret" . }}
+---
+apiVersion: v1
+kind: Secret
+{{ include "millrace.metadata" (list . $name) }}
+# Nodes read the token when they start, so a tool that renders the chart without access to the cluster must not replace it.
+immutable: true
+data:
+  token: {{ dig "data" "token" (randBytes 32 | sha256sum | b64enc) (lookup "v1" "Secret" .Release.Namespace $name) }}
+{{- end }}
 {{- if $monitoring.serviceMonitor.enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -16,6 +27,8 @@ spec:
   endpoints:
     - port: monitoring
       interval: {{ $monitoring.serviceMonitor.interval }}
+      authorization:
+        credentials: {name: {{ include "millrace.metricsSecret" . }}, key: token}
       relabelings:
         # the alerts and the dashboard select this job
         - {action: replace, targetLabel: job, replacement: millrace}

@@ -35,7 +35,8 @@ def install(cluster):
     assert inside.http_status("https://%s:9644/subjects/orders-backlog-key/versions/1" % SERVICE) == 200
     assert inside.http_status("http://%s:9644/api/v1/topics" % SERVICE) != 200
     assert Client("nobody", ca).http_status("https://%s:9644/api/v1/topics" % node) == 401
-    assert inside.http_status("http://%s:9645/metrics" % node) == 200
+    assert inside.http_status("http://%s:9645/metrics" % node) == 401
+    assert Client("nobody", ca).http_status("https://%s:9644/metrics" % node) == 401
     assert inside.http_status("http://%s:9645/api/v1/topics" % node) == 404
     assert "salaries" in cluster.millrace("topic list --command-config data/admin.properties")
 

@@ -82,6 +82,18 @@ class ChartTest(unittest.TestCase):
                    and monitor["endpoints"][0]["port"] in [port["name"] for port in item["spec"]["ports"]]]
         self.assertCountEqual(["events-nodes", "events-controller-nodes"], scraped)
 
+    def test_the_metrics_need_the_token_that_prometheus_gets(self):
+        for secret, own in (("events-metrics", {}), ("mine", {"tokenSecret": "mine"})):
+            objects = render({"monitoring": {"serviceMonitor": {"enabled": True}, **own}})
+            endpoint, = objects["ServiceMonitor", "events"]["spec"]["endpoints"]
+            self.assertEqual({"name": secret, "key": "token"}, endpoint["authorization"]["credentials"])
+            self.assertEqual(not own, ("Secret", secret) in objects)
+            container, = objects["StatefulSet", "events"]["spec"]["template"]["spec"]["containers"]
+            reference = {"secretKeyRef": {"name": secret, "key": "token", "optional": False}}
+            self.assertIn({"name": "METRICS_TOKEN", "valueFrom": reference}, container["env"])
+        self.assertIn("\nmonitoring.token=shop\n", start({}))
+        self.assertRegex(start({"env": [{"name": "METRICS_TOKEN", "value": ""}]}), "\nmonitoring.token=[0-9a-f]{64}\n")
+
     def test_a_public_ca_gets_no_internal_names(self):
         objects = render({"tls": {"issuerRef": {"name": "acme"}, "externalOnly": True},
                           "external": {"type": "LoadBalancer", "domain": "example.org"}})
@@ -131,7 +143,8 @@ class ChartTest(unittest.TestCase):
     def test_reused_values_keep_the_security_contexts(self):
         new = ["valuesVersion", "podSecurityContext", "securityContext", "nameOverride", "fullnameOverride", "podLabels",
                "commonLabels", "extraVolumes", "extraVolumeMounts", "priorityClassName", "serviceAccount", "enabled"]
-        values = ALL_OBJECTS | {"security": {"tokenSecret": "token"}}
+        values = ALL_OBJECTS | {"security": {"tokenSecret": "token"},
+                                "monitoring": ALL_OBJECTS["monitoring"] | {"tokenSecret": "metrics"}}
         self.assertEqual(render(values), render(values | dict.fromkeys(new)))
 
     def test_settings_keep_their_values(self):

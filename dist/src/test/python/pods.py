@@ -97,6 +97,8 @@ class Pod:
             if "fieldRef" in source:
                 value = fields[source["fieldRef"]["fieldPath"]]
             elif "secretKeyRef" in source:
+                if source["secretKeyRef"].get("optional"):  # no test creates such a Secret
+                    continue
                 value = self._secret(source["secretKeyRef"]["name"])[source["secretKeyRef"]["key"]]
             else:
                 value = expand(variable["value"], variables)

@@ -91,8 +91,13 @@ public final class ServerSettings {
 
     /// Not a Kafka setting.
     public static final ConfigKey<String> MONITORING_LISTEN = ConfigKey.ofString("monitoring.listen", "off")
-            .doc("A second address that serves only health checks and metrics, without TLS or logins: HOST:PORT, or"
-                    + " 'off'. The metrics have the names of topics and groups.");
+            .doc("A second address that serves only health checks and metrics, without TLS: HOST:PORT, or 'off'.");
+
+    /// Not a Kafka setting.
+    public static final ConfigKey<String> MONITORING_TOKEN = ConfigKey.ofPassword("monitoring.token")
+            .doc(
+                    "The bearer token that /metrics requires on both HTTP ports. If it is not set, everybody who can connect"
+                            + " reads the metrics, which have the names of topics and groups.");
 
     /// Not a Kafka setting.
     public static final ConfigKey<Boolean> HTTP_INSECURE_OK = ConfigKey.ofBoolean("http.insecure.ok", false)
@@ -392,6 +397,7 @@ public final class ServerSettings {
                             HTTP_INSECURE_OK,
                             HTTP_ANONYMOUS_OK,
                             MONITORING_LISTEN,
+                            MONITORING_TOKEN,
                             CLUSTER_LISTEN,
                             CLUSTER_ADVERTISE,
                             AWAIT_SECOND_NODE,

@@ -164,6 +164,7 @@ class KafkaDefinitionsTest {
                         "log.scrub.bytes.per.second",
                         "log.scrub.interval.ms",
                         "monitoring.listen",
+                        "monitoring.token",
                         "metrics.otlp.endpoint",
                         "metrics.otlp.headers",
                         "metrics.otlp.interval.ms",

@@ -1,25 +1,43 @@
 package io.millrace.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.sun.net.httpserver.Headers;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
+import java.security.MessageDigest;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// `GET /metrics`: all metrics, in Prometheus' text format, or in OpenMetrics' if the request accepts that.
 final class MetricsPage implements HttpResource {
 
     private final PrometheusMetrics metrics;
+    private final String token;
     private @Nullable ExpositionFormats formats;
 
-    MetricsPage(PrometheusMetrics metrics) {
+    /// @param token the bearer token that a request needs; empty if it needs none
+    MetricsPage(PrometheusMetrics metrics, String token) {
         this.metrics = metrics;
+        this.token = token;
     }
 
     @Override
     public Response respond(Headers request) {
+        if (!token.isEmpty() && !hasToken(request))
+            return Response.error(401, "send the value of monitoring.token as a bearer token");
         var writer = writer(request.getFirst("Accept"));
         var snapshots = metrics.scrape();
         return new Response(200, writer.getContentType(), Response.UNKNOWN_LENGTH, out -> writer.write(out, snapshots));
+    }
+
+    /// The time of the comparison depends only on the length of what the client has sent.
+    private boolean hasToken(Headers request) {
+        var words = Objects.requireNonNullElse(request.getFirst("Authorization"), "")
+                .split(" +", 2);
+        return words.length == 2
+                && words[0].equalsIgnoreCase("Bearer")
+                && MessageDigest.isEqual(words[1].getBytes(UTF_8), token.getBytes(UTF_8));
     }
 
     /// The library's own selection could also return Protobuf, whose classes are not on the class path.

@@ -74,7 +74,7 @@ public final class MonitoringServer implements AutoCloseable {
     private final @Nullable ConsoleFiles console;
 
     private MonitoringServer(
-            HttpListener listener, PrometheusMetrics metrics, HealthChecks health, @Nullable ConsoleFiles console) {
+            HttpListener listener, MetricsPage metrics, HealthChecks health, @Nullable ConsoleFiles console) {
         this.listener = listener;
         this.console = console;
         var index =
@@ -83,7 +83,7 @@ public final class MonitoringServer implements AutoCloseable {
         pages.put("/health/live", _ -> HttpResource.Response.json(200, "{\"live\":true}"));
         pages.put("/health/ready", _ -> toResponse(health.ready()));
         pages.put("/health/caught-up", _ -> toResponse(health.caughtUp()));
-        pages.put("/metrics", new MetricsPage(metrics));
+        pages.put("/metrics", metrics);
     }
 
     private static HttpResource.Response toResponse(Readiness readiness) {
@@ -96,21 +96,28 @@ public final class MonitoringServer implements AutoCloseable {
     /// @param port      0 for any free port, see [#address]
     /// @param tls       see [HttpListener#bind]
     /// @param metrics   the content of `/metrics`
+    /// @param token     the bearer token that `/metrics` requires; empty for none
     /// @throws IOException when the address cannot be bound; the message says why, and what to do
     public static MonitoringServer open(
-            String host, int port, @Nullable ServerTls tls, PrometheusMetrics metrics, HealthChecks health)
+            String host,
+            int port,
+            @Nullable ServerTls tls,
+            PrometheusMetrics metrics,
+            String token,
+            HealthChecks health)
             throws IOException {
-        var server =
-                new MonitoringServer(bind(host, port, tls, "--http HOST:PORT"), metrics, health, new ConsoleFiles());
+        var server = new MonitoringServer(
+                bind(host, port, tls, "--http HOST:PORT"), new MetricsPage(metrics, token), health, new ConsoleFiles());
         server.start();
         server.threads.execute(metrics.history());
         return server;
     }
 
-    /// As [#open], but with health checks and metrics only. No page takes a password, so there is no TLS.
+    /// As [#open], but with health checks and metrics only. No page takes the password of a user, so there is no TLS.
     public static MonitoringServer openWithoutApis(
-            String host, int port, PrometheusMetrics metrics, HealthChecks health) throws IOException {
-        var server = new MonitoringServer(bind(host, port, null, "monitoring.listen"), metrics, health, null);
+            String host, int port, PrometheusMetrics metrics, String token, HealthChecks health) throws IOException {
+        var server = new MonitoringServer(
+                bind(host, port, null, "monitoring.listen"), new MetricsPage(metrics, token), health, null);
         server.start();
         return server;
     }
@@ -230,6 +237,7 @@ public final class MonitoringServer implements AutoCloseable {
         headers.set("Cache-Control", "no-store");
         headers.set("X-Content-Type-Options", "nosniff");
         response.headers().forEach(headers::set);
+        if (response.status() == 401) headers.set("WWW-Authenticate", "Bearer");
         if (response.status() == 304) {
             exchange.sendResponseHeaders(304, -1);
             return;

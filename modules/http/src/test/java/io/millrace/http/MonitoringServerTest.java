@@ -42,7 +42,7 @@ class MonitoringServerTest {
 
     @BeforeEach
     void open() throws IOException {
-        server = MonitoringServer.open("127.0.0.1", 0, null, metrics, () -> readiness.get());
+        server = MonitoringServer.open("127.0.0.1", 0, null, metrics, "", () -> readiness.get());
     }
 
     @AfterEach
@@ -62,9 +62,26 @@ class MonitoringServerTest {
     }
 
     @Test
+    void withATokenOnlyTheMetricsNeedIt() throws Exception {
+        for (boolean hasApis : List.of(true, false)) {
+            server.close();
+            server = hasApis
+                    ? MonitoringServer.open("127.0.0.1", 0, null, metrics, "secret", () -> Readiness.READY)
+                    : MonitoringServer.openWithoutApis("127.0.0.1", 0, metrics, "secret", () -> Readiness.READY);
+            assertEquals(200, get("/health/caught-up").statusCode());
+            assertEquals("Bearer", header(get("/metrics"), "WWW-Authenticate"));
+            for (var login : List.of("Bearer", "Bearer secre", "Basic secret", "Bearer secret")) {
+                var page = client.send(
+                        request("/metrics").header("Authorization", login).build(), BodyHandlers.ofString());
+                assertEquals(login.equals("Bearer secret") ? 200 : 401, page.statusCode(), login);
+            }
+        }
+    }
+
+    @Test
     void theMonitoringPortHasNeitherApisNorTheConsole() throws Exception {
         server.close();
-        server = MonitoringServer.openWithoutApis("127.0.0.1", 0, metrics, () -> Readiness.READY);
+        server = MonitoringServer.openWithoutApis("127.0.0.1", 0, metrics, "", () -> Readiness.READY);
         for (var path : List.of("/health/caught-up", "/metrics"))
             assertEquals(200, get(path).statusCode(), path);
         for (var path : List.of("/api/v1/topics", "/subjects"))
@@ -268,7 +285,7 @@ class MonitoringServerTest {
         var failed = assertThrows(
                 IOException.class,
                 () -> MonitoringServer.open(
-                                "127.0.0.1", server.address().getPort(), null, metrics, () -> Readiness.READY)
+                                "127.0.0.1", server.address().getPort(), null, metrics, "", () -> Readiness.READY)
                         .close());
         assertEquals(
                 "cannot serve HTTP on 127.0.0.1:" + server.address().getPort()
@@ -281,7 +298,7 @@ class MonitoringServerTest {
     void anUnknownHostIsReported() {
         var failed = assertThrows(
                 IOException.class,
-                () -> MonitoringServer.open("no such host", 0, null, metrics, () -> Readiness.READY)
+                () -> MonitoringServer.open("no such host", 0, null, metrics, "", () -> Readiness.READY)
                         .close());
         assertEquals("cannot serve HTTP on no such host: there is no such host", failed.getMessage());
     }
@@ -293,7 +310,7 @@ class MonitoringServerTest {
         assertEquals(200, get("/").statusCode());
         server.close();
         assertThrows(IOException.class, () -> get("/"));
-        server = MonitoringServer.open("127.0.0.1", port, null, metrics, () -> Readiness.READY);
+        server = MonitoringServer.open("127.0.0.1", port, null, metrics, "", () -> Readiness.READY);
         assertEquals(200, get("/").statusCode());
     }
 

@@ -2,6 +2,7 @@ package io.millrace.node.http;
 
 import io.millrace.config.HostPort;
 import io.millrace.config.Listeners;
+import io.millrace.config.ServerSettings;
 import io.millrace.config.TelemetrySettings;
 import io.millrace.config.TlsSettings;
 import io.millrace.http.MonitoringServer;
@@ -54,7 +55,7 @@ public final class MonitoringServerStartup implements AutoCloseable {
                 ? ListenerTls.load(TlsSettings.HTTP, config.values())
                 : null;
         var server = CompletableFuture.supplyAsync(
-                () -> Optional.of(open(address.get(), tls, metrics, progress)),
+                () -> Optional.of(open(address.get(), tls, metrics, tokenOf(config), progress)),
                 task -> Thread.ofPlatform().name("monitoring-startup").daemon().start(task));
         return new MonitoringServerStartup(server, tls);
     }
@@ -72,7 +73,7 @@ public final class MonitoringServerStartup implements AutoCloseable {
         if (address.isEmpty()) return Optional.empty();
         try {
             return Optional.of(MonitoringServer.openWithoutApis(
-                    address.get().host(), address.get().port(), metrics, progress));
+                    address.get().host(), address.get().port(), metrics, tokenOf(config), progress));
         } catch (IOException e) {
             throw new StartupException(String.valueOf(e.getMessage()), e);
         }
@@ -114,6 +115,10 @@ public final class MonitoringServerStartup implements AutoCloseable {
         var _ = serverFuture.thenAccept(server -> server.ifPresent(open -> open.serve(api)));
     }
 
+    private static String tokenOf(NodeConfig config) {
+        return config.values().get(ServerSettings.MONITORING_TOKEN).strip();
+    }
+
     private static void checkFree(HostPort address) throws StartupException {
         try {
             KafkaListeners.resolveFree(address);
@@ -126,9 +131,13 @@ public final class MonitoringServerStartup implements AutoCloseable {
     }
 
     private static MonitoringServer open(
-            HostPort address, @Nullable ListenerTls tls, PrometheusMetrics metrics, StartupProgress progress) {
+            HostPort address,
+            @Nullable ListenerTls tls,
+            PrometheusMetrics metrics,
+            String token,
+            StartupProgress progress) {
         try {
-            return MonitoringServer.open(address.host(), address.port(), tls, metrics, progress);
+            return MonitoringServer.open(address.host(), address.port(), tls, metrics, token, progress);
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }

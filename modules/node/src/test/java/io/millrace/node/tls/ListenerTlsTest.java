@@ -163,7 +163,8 @@ class ListenerTlsTest {
                 "listener.name.http.ssl.keystore.location",
                 file.toString()));
         var tls = ListenerTls.load(TlsSettings.HTTP, values);
-        try (var server = MonitoringServer.open("127.0.0.1", 0, tls, new PrometheusMetrics(), () -> Readiness.READY)) {
+        try (var server =
+                MonitoringServer.open("127.0.0.1", 0, tls, new PrometheusMetrics(), "", () -> Readiness.READY)) {
             assertEquals(first.certificate(), certificateOf(server, authority));
             var renewed = authority.issue(subject, Instant.now(), Duration.ofDays(2));
             Files.writeString(file, renewed.toPem());
@@ -190,7 +191,8 @@ class ListenerTlsTest {
                         "listener.name.http.ssl.truststore.type", "PEM",
                         "listener.name.http.ssl.truststore.location", issuer.toString(),
                         "listener.name.http.ssl.client.auth", "required")));
-        try (var server = MonitoringServer.open("127.0.0.1", 0, tls, new PrometheusMetrics(), () -> Readiness.READY)) {
+        try (var server =
+                MonitoringServer.open("127.0.0.1", 0, tls, new PrometheusMetrics(), "", () -> Readiness.READY)) {
             assertThrows(IOException.class, () -> certificateOf(server, authority));
         }
     }
@@ -211,7 +213,8 @@ class ListenerTlsTest {
         var tls = ListenerTls.load(TlsSettings.HTTP, trusting.apply(authority));
         var keys = KeyManagerFactory.getInstance("PKIX");
         keys.init(key.toKeyStore(PASSWORD), PASSWORD.toCharArray());
-        try (var server = MonitoringServer.open("127.0.0.1", 0, tls, new PrometheusMetrics(), () -> Readiness.READY);
+        try (var server =
+                        MonitoringServer.open("127.0.0.1", 0, tls, new PrometheusMetrics(), "", () -> Readiness.READY);
                 var client = HttpClient.newBuilder()
                         .version(version)
                         .sslContext(trusting(authority, keys.getKeyManagers()))
