@@ -115,6 +115,7 @@ public final class HostileNameSteps {
             acl allow -- $N read topic $T
             acl deny -- $N write group $N
             + acl list
+            acl enable --dry-run
             acl check -- $N read group $N
             user list
             user delete --dry-run -- $N

@@ -2,7 +2,6 @@ package io.millrace.node.sso;
 
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.sso.SingleSignOn;
-import java.net.URI;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +45,7 @@ public final class GuardedSignOn implements SingleSignOn {
     }
 
     @Override
-    public URI logout(String ticket) throws Problem, InterruptedException {
+    public Logout logout(String ticket) throws Problem, InterruptedException {
         return login.logout(ticket);
     }
 
