@@ -57,7 +57,13 @@ public interface ObjectStore extends AutoCloseable {
     Task<Listing> list(String prefix, String after, Executor loop);
 
     /// Like [#list], but only the folders directly below `prefix`, as entries of size 0 whose keys end with `/`.
+    /// A store with real directories may list folders that have no objects any more: ask [#hasObjects].
     Task<Listing> listFolders(String prefix, String after, Executor loop);
+
+    /// Whether any key begins with `prefix`.
+    default Task<Boolean> hasObjects(String prefix, Executor loop) {
+        return list(prefix, "", loop).map(page -> !page.entries().isEmpty() || page.hasMore());
+    }
 
     /// Passes each page of [#list] to `step`, with one request for each page.
     default Task<Boolean> forEachPage(String prefix, Executor loop, Function<Listing, Task<?>> step) {

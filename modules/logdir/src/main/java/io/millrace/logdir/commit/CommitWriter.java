@@ -33,6 +33,7 @@ final class CommitWriter implements CommitScheduler.Committer {
     private final WalLock lock;
     private final GroupCommitConfig config;
     private final WalReclaimer reclaimer;
+    private final WalEraser eraser;
     private final Set<WalPartition> incompleteDeletions;
     private final SegmentSync segmentSync;
     private final CommitScheduler scheduler;
@@ -60,6 +61,10 @@ final class CommitWriter implements CommitScheduler.Committer {
         this.incompleteDeletions = incompleteDeletions;
         this.segmentSync = new SegmentSync(logDir.disk());
         this.scheduler = new CommitScheduler(logDir, this);
+        this.eraser = new WalEraser(logDir, wal, lock, reclaimer, config.maxAgeMs());
+        try (WalLock.Held _ = lock.acquire()) {
+            eraser.scheduleIfNeeded();
+        }
     }
 
     CommitScheduler scheduler() {
@@ -253,6 +258,7 @@ final class CommitWriter implements CommitScheduler.Committer {
         logDir.commitPriority().slowCommits().onCommit(durationNs);
         if (event != null) event.finish(logDir.path(), batches);
         reclaimer.scheduleIfUseful();
+        eraser.scheduleIfNeeded();
         return batches;
     }
 

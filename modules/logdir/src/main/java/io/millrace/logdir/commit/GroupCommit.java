@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// records, which must not be lost, from others.
 ///
 /// Event loops submit appends. [CommitScheduler] decides where their commit runs, and [CommitWriter] runs it.
-/// [WalReclaimer] keeps the write-ahead log small.
+/// [WalReclaimer] keeps the write-ahead log small, and [WalEraser] removes old records from it.
 /// Any failure takes the log directory offline, except one that passes ([TransientDiskException]): then the
 /// appends stay pending, and the commit is repeated.
 ///

@@ -11,9 +11,13 @@ package io.millrace.logdir.commit;
 ///     above
 /// @param fileBytes         a file of the write-ahead log is full when the next frame would exceed this size
 /// @param maxFiles          the maximum number of files, at least 2
-public record GroupCommitConfig(int directBytes, int directCommitBytes, int frameBytes, long fileBytes, int maxFiles) {
+/// @param maxAgeMs          after this time, the erasure of a record's copy in the write-ahead log begins
+public record GroupCommitConfig(int directBytes, int directCommitBytes, int frameBytes, long fileBytes, int maxFiles, long maxAgeMs) {
 
-    public static final GroupCommitConfig DEFAULT = new GroupCommitConfig(48 << 10, 256 << 10, 1 << 20, 32L << 20, 8);
+    /// After this time Linux writes the segments anyway, so their syncs have little left to do.
+    private static final long MAX_AGE_MS = 30_000;
+
+    public static final GroupCommitConfig DEFAULT = new GroupCommitConfig(48 << 10, 256 << 10, 1 << 20, 32L << 20, 8, MAX_AGE_MS);
 
     private static final long MIN_BYTES_PER_SYNC = 2L << 20;
 
@@ -32,7 +36,7 @@ public record GroupCommitConfig(int directBytes, int directCommitBytes, int fram
 
     /// Without a limit for the whole commit.
     public GroupCommitConfig(int directBytes, int frameBytes, long fileBytes, int maxFiles) {
-        this(directBytes, 0, frameBytes, fileBytes, maxFiles);
+        this(directBytes, 0, frameBytes, fileBytes, maxFiles, MAX_AGE_MS);
     }
 
     /// The same limits for a disk of this size: the write-ahead log takes a twentieth of it at most, unless
@@ -41,7 +45,7 @@ public record GroupCommitConfig(int directBytes, int directCommitBytes, int fram
         long maxFileBytes = Math.max(frameBytes, diskBytes / 20 / maxFiles);
         return maxFileBytes >= fileBytes
                 ? this
-                : new GroupCommitConfig(directBytes, directCommitBytes, frameBytes, maxFileBytes, maxFiles);
+                : new GroupCommitConfig(directBytes, directCommitBytes, frameBytes, maxFileBytes, maxFiles, maxAgeMs);
     }
 
     /// By how many zeros a file of the write-ahead log is extended at a time.

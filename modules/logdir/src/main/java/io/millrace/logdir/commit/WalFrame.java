@@ -64,6 +64,7 @@ public final class WalFrame {
     private final Uuid salt;
     private final ByteBuffer bytes;
     private int entryCount;
+    private boolean hasRecords;
 
     /// @param capacityBytes a multiple of [#BLOCK_BYTES]
     WalFrame(Uuid salt, int capacityBytes) {
@@ -75,6 +76,11 @@ public final class WalFrame {
     void clear() {
         bytes.clear().position(HEADER_BYTES);
         entryCount = 0;
+        hasRecords = false;
+    }
+
+    boolean hasRecords() {
+        return hasRecords;
     }
 
     boolean isEmpty() {
@@ -142,6 +148,7 @@ public final class WalFrame {
                 .putLong(endOffset)
                 .putInt(lengthBytes);
         entryCount++;
+        hasRecords |= kind == DATA;
     }
 
     /// Completes the frame, and returns its bytes with padding. They are valid until [#clear].

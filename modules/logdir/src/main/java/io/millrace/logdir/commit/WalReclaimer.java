@@ -53,6 +53,9 @@ final class WalReclaimer implements DiskPace.Work {
     /// How much of the space that is spare when reclaiming has to begin is in use: 1 if the log is full.
     private volatile double usedSpare;
 
+    /// The urgency that the [WalEraser] gives to the round that it waits for.
+    private volatile double erasureUrgency;
+
     /// Null between two rounds. Guarded by this object.
     private @Nullable Round round;
 
@@ -102,7 +105,17 @@ final class WalReclaimer implements DiskPace.Work {
         long nowNs = logDir.clock().monotonicNs();
         boolean isOverdue = wal.fullFileCount() > 0 && nowNs - lastRoundNs > MAX_INTERVAL_NS;
         if (!isOverdue && !config.shouldReclaim(wal.fullFileCount(), logsInWal.size())) return;
-        lastRoundNs = nowNs;
+        schedule();
+    }
+
+    /// Reclaims all full files, however few they are.
+    void scheduleForErasure(double urgency) {
+        erasureUrgency = urgency;
+        if (!isScheduled) schedule();
+    }
+
+    private void schedule() {
+        lastRoundNs = logDir.clock().monotonicNs();
         isScheduled = true;
         start();
     }
@@ -140,7 +153,7 @@ final class WalReclaimer implements DiskPace.Work {
         double unsynced = round == null
                 ? 1
                 : (double) round.unsynced().size() / Math.max(1, round.logs().size());
-        return 4 * usedSpare - 2 * (1 - unsynced);
+        return Math.max(erasureUrgency, 4 * usedSpare - 2 * (1 - unsynced));
     }
 
     @Override
@@ -174,6 +187,7 @@ final class WalReclaimer implements DiskPace.Work {
         round = null;
         try (WalLock.Held _ = lock.acquire()) {
             wal.release(ended.lastFrame());
+            erasureUrgency = 0;
             isScheduled = false;
             isPostponed = false;
             scheduleIfUseful();

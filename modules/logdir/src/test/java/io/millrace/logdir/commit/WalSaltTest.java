@@ -53,13 +53,13 @@ final class WalSaltTest {
 
         disk.delete(FILE);
         var salt = salt();
-        var log = new WriteAheadLog(disk, DIR, LIMITS, salt, List.of(), 1);
+        var log = new WriteAheadLog(disk, new TestClock(), DIR, LIMITS, salt, List.of(), 1);
         try (var from = disk.openToRead(segment)) {
             log.addData(LOG, from, 0, 0, record.capacity(), 1);
         }
         log.sync();
         log.close();
-        new WriteAheadLog(disk, DIR, LIMITS, salt, List.of(FILE), 2).close();
+        new WriteAheadLog(disk, new TestClock(), DIR, LIMITS, salt, List.of(FILE), 2).close();
         return WalReader.find(disk, DIR, salt).lastFrameNumber();
     }
 
@@ -73,7 +73,7 @@ final class WalSaltTest {
     void aLostOrCorruptSaltIsNotReplaced() throws IOException {
         var salt = salt();
         assertEquals(salt, salt());
-        var log = new WriteAheadLog(disk, DIR, LIMITS, salt, List.of(), 1);
+        var log = new WriteAheadLog(disk, new TestClock(), DIR, LIMITS, salt, List.of(), 1);
         log.reset();
         log.close();
         var file = DIR.resolve(WalSalt.FILE);
@@ -98,7 +98,7 @@ final class WalSaltTest {
         disk.replaceContent(segment, new byte[10_000]);
         for (int written : List.of(1, 30, 100, WalFrame.BLOCK_BYTES, 9_000)) {
             disk.delete(FILE);
-            var log = new WriteAheadLog(disk, DIR, LIMITS, salt(), List.of(), 1);
+            var log = new WriteAheadLog(disk, new TestClock(), DIR, LIMITS, salt(), List.of(), 1);
             try (var from = disk.openToRead(segment)) {
                 log.addData(LOG, from, 0, 0, 10_000, 1);
             }

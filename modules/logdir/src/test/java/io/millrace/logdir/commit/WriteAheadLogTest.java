@@ -80,7 +80,7 @@ class WriteAheadLogTest {
         first.close();
         var before = disk.bytes(FILE);
 
-        var second = new WriteAheadLog(disk, DIR, GroupCommitConfig.DEFAULT, SALT, List.of(FILE), 21);
+        var second = new WriteAheadLog(disk, new TestClock(), DIR, GroupCommitConfig.DEFAULT, SALT, List.of(FILE), 21);
         for (int end = 21; end <= 25; end++) commit(second, end);
         var after = disk.bytes(FILE);
         int from = 6 * WalFrame.BLOCK_BYTES;
@@ -108,7 +108,7 @@ class WriteAheadLogTest {
 
     private WriteAheadLog create() throws IOException {
         disk.createDirectories(DIR);
-        return new WriteAheadLog(disk, DIR, GroupCommitConfig.DEFAULT, SALT, List.of(), 1);
+        return new WriteAheadLog(disk, new TestClock(), DIR, GroupCommitConfig.DEFAULT, SALT, List.of(), 1);
     }
 
     private void assertOnlyTheNextEntryIsRead(WriteAheadLog wal) throws IOException {

@@ -44,7 +44,8 @@ final class BlobListings {
         return list(new Query(folder, false), after);
     }
 
-    /// See [ObjectStore#listFolders].
+    /// See [ObjectStore#listFolders]. A hierarchical namespace keeps a directory when its last blob is deleted, so
+    /// this lists folders without objects too.
     Result<Listing> folders(String folder, String after) {
         return list(new Query(folder, true), after);
     }

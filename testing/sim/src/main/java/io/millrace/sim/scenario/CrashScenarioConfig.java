@@ -59,13 +59,16 @@ record CrashScenarioConfig(
                 CompactionConfig.OFF);
     }
 
-    /// Limits with a write-ahead log so small that it is often full and extents are often too large for it.
+    /// Limits with a write-ahead log so small that it is often full and extents are often too large for it. In
+    /// half of the runs, it erases its records within half a second.
     static GroupCommitConfig randomGroupCommit(RandomGenerator random) {
+        int directBytes = 300 + random.nextInt(4_000);
         return new GroupCommitConfig(
-                300 + random.nextInt(4_000),
+                directBytes,
                 random.nextInt(8_000),
                 16 << 10,
                 (16 + random.nextInt(48)) << 10,
-                2 + random.nextInt(2));
+                2 + random.nextInt(2),
+                directBytes % 2 == 0 ? directBytes % 500 + 1 : GroupCommitConfig.DEFAULT.maxAgeMs());
     }
 }
