@@ -54,7 +54,7 @@ final class CleanableLog {
 
     /// Creates a compaction; empty when there is nothing to compact or another one is running. [#endCompaction]
     /// ends it.
-    Optional<Cleaner> startCompaction(long stableOffset, Cleaner.Resources resources, long nowMs) {
+    Optional<CleanerJob> startCompaction(long stableOffset, Cleaner.Resources resources, long nowMs) {
         // without a purge point of its own in the checkpoint, all that is compacted would count as purged
         log.purges().raiseTo(0);
         return segmentReplacement
@@ -64,7 +64,7 @@ final class CleanableLog {
 
     /// Compaction stops at the checkpointed recovery point. Otherwise it could remove a record because of a
     /// newer one that is then lost in a crash.
-    private long cleanableEnd(long stableOffset) {
+    long cleanableEnd(long stableOffset) {
         long recoveryPoint = partitionDir.checkpoints().writtenRecoveryPoint(partitionDir.name());
         return Math.min(Math.min(stableOffset, log.writtenEnd()), recoveryPoint);
     }

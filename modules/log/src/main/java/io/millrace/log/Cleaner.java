@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// then rewrites all segments up to where that map ends, group by group. Each group is swapped in before the
 /// next one begins; see [SegmentReplacement]. Memory use is the key map, one decompressed batch and some
 /// buffers, whatever the size of the log.
-public final class Cleaner {
+public final class Cleaner implements CleanerJob {
 
     /// Approximate bytes that a step reads, and that are written before a sync: small enough that a step hardly
     /// delays a concurrent commit or event loop.
     public static final int STEP_BYTES = CommitPriority.CHUNK_BYTES;
 
     /// The result of a step: what the caller has to do next.
-    sealed interface Step {
+    public sealed interface Step {
 
         /// Call [#step] again.
         record More() implements Step {}
@@ -79,12 +79,8 @@ public final class Cleaner {
         this.isPurgeDue = log.horizons().isPurgeDue();
     }
 
-    /// Runs one step. After an exception only [#discard] may be called.
-    ///
-    /// @throws ResumableBatchCursor.CorruptBatchException when a segment holds invalid data
-    /// @throws MalformedRecords when the records of a batch are malformed
-    /// @throws IOException when reading or writing fails
-    Step step() throws IOException, MalformedRecords {
+    @Override
+    public Step step() throws IOException, MalformedRecords {
         return log.isCompacting() ? phase.run() : abort();
     }
 
@@ -179,13 +175,13 @@ public final class Cleaner {
         return new Step.Done(CleaningResult.of(Outcome.LOG_CHANGED));
     }
 
-    /// Deletes unfinished files. Segments that were swapped in stay.
-    void discard() throws IOException {
+    @Override
+    public void discard() throws IOException {
         if (segmentRewriter != null) segmentRewriter.discard();
     }
 
-    /// Bytes read so far.
-    long bytesRead() {
+    @Override
+    public long bytesRead() {
         long scanned = mapBuilder == null ? 0 : mapBuilder.bytesRead();
         return scanned + (segmentRewriter == null ? 0 : segmentRewriter.bytesRead());
     }

@@ -105,8 +105,14 @@ public final class IdleLog {
                         uptimeMsAt(oldest.lastAppendNs()),
                         oldest != segments.active()),
                 new LogSummary.Compaction(
-                        compactionDueMs(isTiered), log.config().compactionHash(isTiered)),
+                        Math.min(compactionDueMs(isTiered), erasureDueMs()),
+                        log.config().compactionHash(isTiered)),
                 !log.producers().hasMarkers() && log.producers().lastDelivery() == null);
+    }
+
+    private long erasureDueMs() {
+        return after(
+                components.partitionDir().uptimeClock().nowMs(), log.erasure().dueInMs());
     }
 
     /// The next time at which a rule of compaction begins to apply.

@@ -52,6 +52,7 @@ public final class Log {
     private final TierableLog tierableLog;
     private final LogTruncation truncation;
     private final LogRetention retention;
+    private final LogErasure erasure;
     private final LogRoller roller;
     private final IdleLog idle;
     private final LogReader reader;
@@ -88,6 +89,7 @@ public final class Log {
         this.tierableLog = new TierableLog(this, components, tail);
         this.truncation = new LogTruncation(this, components, logStart, tail, flushScheduler, segmentReplacement);
         this.retention = new LogRetention(this, components, logStart, tail, flushScheduler, segmentReplacement);
+        this.erasure = new LogErasure(this, components, segmentReplacement);
         this.roller = new LogRoller(this, components, tail, flushScheduler);
         this.idle = new IdleLog(this, components, tail, flushScheduler, backgroundSync, commits.batchedSyncs());
         this.reader = new LogReader(this, components, tail);
@@ -339,6 +341,10 @@ public final class Log {
     public boolean deleteBeforeStart() throws IOException {
         lifecycle.ensureUsable();
         return retention.deleteBeforeStart();
+    }
+
+    public LogErasure erasure() {
+        return erasure;
     }
 
     /// See [LogRoller#rollIfOverdue].

@@ -14,16 +14,18 @@ import io.millrace.model.record.RecordReader.MalformedRecords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compacts the logs of one log directory, one at a time. Methods that take a log must be called on that log's
-/// loop; the others may be called from any thread.
+/// Compacts the logs of one log directory, and erases their deleted records ([LogErasure]), one at a time. Methods
+/// that take a log must be called on that log's loop; the others may be called from any thread.
 ///
 /// A compaction runs in steps on the log directory's file threads and pauses between them ([CleanerThrottle]).
 /// A log that turns out to be corrupt is reported once, and excluded until it is reopened.
@@ -87,7 +89,7 @@ public final class LogCleaner {
     /// @param stableOffset the last stable offset: everything before is committed and belongs to no open
     ///                     transaction
     public CompactionBacklog backlog(Log log, long stableOffset) {
-        if (!log.isUsable() || log.equals(uncleanableLogs.get(log.dir()))) return CompactionBacklog.NONE;
+        if (!isCleanable(log)) return CompactionBacklog.NONE;
         try {
             log.rollIfOverdue();
             return log.cleanableLog().backlog(stableOffset);
@@ -95,6 +97,11 @@ public final class LogCleaner {
             LOG.warn("{} cannot be compacted", log, e);
             return CompactionBacklog.NONE;
         }
+    }
+
+    /// Whether `log` is usable, and not known to be corrupt.
+    public boolean isCleanable(Log log) {
+        return log.isUsable() && !log.equals(uncleanableLogs.get(log.dir()));
     }
 
     /// Sets the largest [CompactionBacklog#ratio] of the log directory, for the metrics.
@@ -116,10 +123,33 @@ public final class LogCleaner {
             BatchFilter filter,
             Executor loop,
             Consumer<CleaningResult> whenDone) {
-        if (!log.isUsable() || !steps.tryBegin()) return false;
         var resources = new Cleaner.Resources(reader, filter, limits);
-        var cleaner = log.cleanableLog()
-                .startCompaction(stableOffset, resources, logDir.uptimeClock().timestampMs());
+        long nowMs = logDir.uptimeClock().timestampMs();
+        return start(
+                log, () -> log.cleanableLog().startCompaction(stableOffset, resources, nowMs), limits, loop, whenDone);
+    }
+
+    /// The same for the erasure of deleted records, if that [is ready][LogErasure#isReady].
+    public boolean startErasure(
+            Log log,
+            long stableOffset,
+            Limits limits,
+            RecordReader reader,
+            BatchFilter filter,
+            Executor loop,
+            Consumer<CleaningResult> whenDone) {
+        var resources = new Cleaner.Resources(reader, filter, limits);
+        return start(log, () -> log.erasure().start(stableOffset, resources), limits, loop, whenDone);
+    }
+
+    private boolean start(
+            Log log,
+            Supplier<Optional<CleanerJob>> job,
+            Limits limits,
+            Executor loop,
+            Consumer<CleaningResult> whenDone) {
+        if (!log.isUsable() || !steps.tryBegin()) return false;
+        var cleaner = job.get();
         if (cleaner.isEmpty()) {
             steps.end();
             return false;
@@ -154,14 +184,18 @@ public final class LogCleaner {
     /// The compaction that is running.
     private final class Compaction {
         private final Log log;
-        private final Cleaner cleaner;
+        private final CleanerJob cleaner;
         private final CleanerThrottle throttle;
         private final Executor loop;
         private final Consumer<CleaningResult> whenDone;
         private final long runStartNs = clock.monotonicNs();
 
         Compaction(
-                Log log, Cleaner cleaner, CleanerThrottle throttle, Executor loop, Consumer<CleaningResult> whenDone) {
+                Log log,
+                CleanerJob cleaner,
+                CleanerThrottle throttle,
+                Executor loop,
+                Consumer<CleaningResult> whenDone) {
             this.log = log;
             this.cleaner = cleaner;
             this.throttle = throttle;
@@ -246,6 +280,8 @@ public final class LogCleaner {
             lastRunNs = clock.monotonicNs();
             metrics.runTime().observeNs(lastRunNs - runStartNs);
             if (result.outcome() == Outcome.CLEANED) logResult(result);
+            if (result.outcome() == Outcome.ERASED)
+                LOG.info("erased the deleted records in the first segment of {}", log.dir());
             steps.end();
             whenDone.accept(result);
         }

@@ -103,6 +103,7 @@ final class LogTruncation {
         log.lifecycle().ensureUsable();
         log.write();
         log.reader().invalidate();
+        log.erasure().onTruncated();
         log.lifecycle().runOrFail(truncation);
         log.purges().lowerTo(log.endOffset());
         log.purges().nextVersion();

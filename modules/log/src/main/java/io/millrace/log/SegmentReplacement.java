@@ -84,11 +84,7 @@ final class SegmentReplacement {
         if (old.isEmpty()) return Optional.empty();
         long end = old.getLast().endOffset();
         long minEnd = backlog.firstDirtyOffset() + (horizons.isPurgeDue() ? 0 : 1);
-        if (end < minEnd) return Optional.empty();
-        synchronized (lock) {
-            if (isInProgress) return Optional.empty();
-            isInProgress = true;
-        }
+        if (end < minEnd || !tryStart()) return Optional.empty();
         return Optional.of(new CleaningPlan(
                 old,
                 following,
@@ -97,6 +93,15 @@ final class SegmentReplacement {
                 producerStates.retriableBatches(),
                 epochs.startOffsets(),
                 horizons.takeCopied(end)));
+    }
+
+    /// Starts a compaction, or an erasure, which counts as a compaction here. False if any is in progress.
+    boolean tryStart() {
+        synchronized (lock) {
+            if (isInProgress) return false;
+            isInProgress = true;
+            return true;
+        }
     }
 
     /// Whether a compaction is in progress and was not cancelled. Any thread.

@@ -15,6 +15,7 @@
 /// - [LogTail], [WriteBuffer], [LogRoller]: appending and committing
 /// - [LogReader]: reads on the log's loop
 /// - [LogStart], [LogRetention], [RetentionPolicy]: start offset, and deleting old segments
+/// - [LogErasure], [SegmentEraser]: removing deleted records from the segment at the start offset
 /// - [LogTruncation], [SegmentTruncation]: truncating the end
 /// - [FlushScheduler], [BackgroundSync]: flushing in the background, and the recovery point
 /// - [EpochHistory], [EpochEnd]: leader epochs

@@ -250,7 +250,13 @@ class LogDirectoryTest {
         var stray = rig.disk.list(rig.dir).stream()
                 .filter(name -> name.endsWith("-stray"))
                 .findAny();
-        assertEquals(List.of("00000000000000000000.log"), rig.disk.list(rig.dir.resolve(stray.orElseThrow())));
+        var kept = rig.dir.resolve(stray.orElseThrow());
+        assertEquals(List.of("00000000000000000000.log", "topic-id." + LogFixture.TOPIC_ID), rig.disk.list(kept));
+
+        rig.logDirectory().strays().deleteOfDeletedTopics(id -> !id.equals(LogFixture.TOPIC_ID));
+        assertTrue(rig.disk.exists(kept));
+        rig.logDirectory().strays().deleteOfDeletedTopics(LogFixture.TOPIC_ID::equals);
+        assertFalse(rig.disk.exists(kept));
     }
 
     /// On a real disk, where names are limited to 255 bytes.

@@ -29,7 +29,7 @@ public record LogSummary(
     /// The first segment, which retention deletes next.
     public record Oldest(long endOffset, long sizeBytes, long firstAppendMs, long lastAppendMs, boolean isClosed) {}
 
-    /// When compaction has to look at the log again.
+    /// When compaction, or the erasure of deleted records, has to look at the log again.
     ///
     /// @param settingsHash of the settings for which `dueMs` holds
     public record Compaction(long dueMs, int settingsHash) {}

@@ -2,6 +2,7 @@ package io.millrace.replica;
 
 import io.millrace.log.Log;
 import io.millrace.log.LogCleaner;
+import io.millrace.log.compaction.CleaningResult;
 import io.millrace.log.compaction.CleaningResult.Outcome;
 import io.millrace.log.compaction.CompactionBacklog;
 import io.millrace.log.directory.LogDirectory;
@@ -11,6 +12,7 @@ import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.replica.validation.BatchCodecs;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /// Background work on the log of one partition: retention, compaction, verification, and flushing when it is idle.
 public final class PartitionMaintenance {
@@ -47,8 +49,15 @@ public final class PartitionMaintenance {
         if (partition.mirror().isFrozen()) return false;
         partition.tiers().applyRetention();
         boolean decidesLocally = partition.isLeader() && !partition.tiers().isTiered();
-        return deleteSegment(
-                () -> log.applyRetention(decidesLocally ? partition.highWatermark() : log.startOffset()) > 0);
+        return deleteSegment(() -> {
+            if (log.applyRetention(decidesLocally ? partition.highWatermark() : log.startOffset()) > 0) return true;
+            checkErasure();
+            return false;
+        });
+    }
+
+    private void checkErasure() throws IOException {
+        if (!partition.mirror().isFrozen()) log.erasure().check(partition.logStartOffset());
     }
 
     /// Deletes at most one segment, and only if all its records are deleted already; see [Log#deleteBeforeStart].
@@ -92,6 +101,7 @@ public final class PartitionMaintenance {
         if (isSuspect || scrubber.isSuspect(log.name())) return false;
         try {
             log.tierableLog().rollIfOverdue();
+            checkErasure();
         } catch (IOException e) {
             partition.goOffline(e);
             return false;
@@ -110,9 +120,23 @@ public final class PartitionMaintenance {
                 && !partition.tiers().isTiered();
     }
 
-    /// How much of the log needs compaction, up to the last stable offset.
+    /// How much of the log needs compaction, up to the last stable offset. It is also due for an erasure.
     public CompactionBacklog compactionBacklog(LogCleaner cleaner) {
-        return cleaner.backlog(log, stableOffset());
+        var backlog = isCompacted() ? cleaner.backlog(log, stableOffset()) : CompactionBacklog.NONE;
+        return isErasureReady(cleaner) ? backlog.asDue() : backlog;
+    }
+
+    private boolean isErasureReady(LogCleaner cleaner) {
+        return !partition.isOffline()
+                && !partition.mirror().isFrozen()
+                && cleaner.isCleanable(log)
+                && log.erasure().isReady(erasableEnd());
+    }
+
+    /// A segment is not replaced while an upload may read it.
+    private long erasableEnd() {
+        var tiers = partition.tiers();
+        return tiers.isCopying() ? Math.min(stableOffset(), tiers.remote().endOffset()) : stableOffset();
     }
 
     private long stableOffset() {
@@ -140,15 +164,19 @@ public final class PartitionMaintenance {
         return partition.isLeader() && partition.state().replicas().contains(node) && replication.isUp(node);
     }
 
-    /// Compacts the log. Completes with the outcome.
+    /// Erases deleted records if that is due, and otherwise compacts the log. Completes with the outcome.
     public Promise<Outcome> compact(LogCleaner cleaner, LogCleaner.Limits limits, BatchCodecs codecs, Loop loop) {
         var promise = new Promise<Outcome>();
         var held = limits.withMaxPurgedEnd(maxPurgedEnd());
-        boolean isStarted =
-                cleaner.startCompaction(log, stableOffset(), held, codecs.reader(), codecs.filter(), loop, result -> {
-                    partition.publishSize();
-                    promise.complete(result.outcome());
-                });
+        Consumer<CleaningResult> whenDone = result -> {
+            partition.publishSize();
+            promise.complete(result.outcome());
+        };
+        boolean isStarted = isErasureReady(cleaner)
+                ? cleaner.startErasure(log, erasableEnd(), limits, codecs.reader(), codecs.filter(), loop, whenDone)
+                : isCompacted()
+                        && cleaner.startCompaction(
+                                log, stableOffset(), held, codecs.reader(), codecs.filter(), loop, whenDone);
         return isStarted ? partition.usage().keepOpenFor(promise) : Promise.completed(Outcome.NOTHING_TO_DO);
     }
 

@@ -19,6 +19,9 @@ public record CleaningResult(
         /// The log is compacted up to `cleanedEnd`.
         CLEANED,
 
+        /// The first segment was rewritten without its deleted records.
+        ERASED,
+
         /// There was nothing to compact, or only records of an open transaction.
         NOTHING_TO_DO,
 

@@ -3,21 +3,25 @@ package io.millrace.log.directory;
 import io.millrace.log.Log;
 import io.millrace.logdir.LogDirContext;
 import io.millrace.logdir.LogFileNames;
+import io.millrace.logdir.PartitionMetadataFile;
 import io.millrace.logdir.PartitionName;
 import io.millrace.model.metrics.Metrics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The directories named `*-stray` in a log directory: records that are not served, but that may exist nowhere else.
-/// Only an operator deletes them. Any thread; the methods block.
+/// An operator deletes them, or the deletion of their topic. Any thread; the methods block.
 public final class StrayDirectories {
 
     static final String SUFFIX = "-stray";
@@ -52,12 +56,49 @@ public final class StrayDirectories {
         });
     }
 
+    /// Deletes the stray directories that have records of deleted topics only. Those that do not name their topic stay.
+    public void deleteOfDeletedTopics(Predicate<Uuid> isDeleted) {
+        for (var stray : existing) {
+            if (!stray.toString().endsWith(SUFFIX)) continue;
+            try {
+                var topicIds = topicIdsIn(stray);
+                if (!topicIds.isEmpty() && topicIds.stream().allMatch(isDeleted)) delete(stray);
+            } catch (IOException e) {
+                LOG.debug("{} is kept for now: it cannot be read or deleted", stray, e);
+            }
+        }
+    }
+
+    private List<Uuid> topicIdsIn(Path dir) throws IOException {
+        var topicIds = new ArrayList<>(PartitionMetadataFile.readBackups(logDir.disk(), dir));
+        PartitionMetadataFile.read(logDir.disk(), dir).ifPresent(topicIds::add);
+        return topicIds;
+    }
+
+    /// The topic id goes last, so that an interrupted deletion is repeated.
+    private void delete(Path stray) throws IOException {
+        for (var name : logDir.disk().list(stray))
+            if (!name.equals(LogFileNames.PARTITION_METADATA) && !name.startsWith(LogFileNames.TOPIC_ID_PREFIX))
+                logDir.deleteLargeFile(stray.resolve(name));
+        logDir.disk().syncDirectory(stray);
+        logDir.disk().deleteTree(stray);
+        existing.remove(stray);
+        LOG.info("deleted {}: its topic has been deleted", stray);
+    }
+
+    /// Whether there are none. Does not block.
+    public boolean isEmpty() {
+        return existing.isEmpty();
+    }
+
     /// Creates a stray directory for a partition, unless it exists.
     ///
     /// @param id distinguishes it from other stray directories of the partition
     private Path create(PartitionName name, String id) throws IOException {
         var stray = pathOf(name, id);
         logDir.disk().createDirectories(stray);
+        for (var topicId : topicIdsIn(logDir.partitionPaths().of(name)))
+            PartitionMetadataFile.backUp(logDir.disk(), stray, topicId);
         return onCreated(stray);
     }
 

@@ -12,12 +12,14 @@ package io.millrace.logdir.commit;
 /// @param fileBytes         a file of the write-ahead log is full when the next frame would exceed this size
 /// @param maxFiles          the maximum number of files, at least 2
 /// @param maxAgeMs          after this time, the erasure of a record's copy in the write-ahead log begins
-public record GroupCommitConfig(int directBytes, int directCommitBytes, int frameBytes, long fileBytes, int maxFiles, long maxAgeMs) {
+public record GroupCommitConfig(
+        int directBytes, int directCommitBytes, int frameBytes, long fileBytes, int maxFiles, long maxAgeMs) {
 
     /// After this time Linux writes the segments anyway, so their syncs have little left to do.
     private static final long MAX_AGE_MS = 30_000;
 
-    public static final GroupCommitConfig DEFAULT = new GroupCommitConfig(48 << 10, 256 << 10, 1 << 20, 32L << 20, 8, MAX_AGE_MS);
+    public static final GroupCommitConfig DEFAULT =
+            new GroupCommitConfig(48 << 10, 256 << 10, 1 << 20, 32L << 20, 8, MAX_AGE_MS);
 
     private static final long MIN_BYTES_PER_SYNC = 2L << 20;
 

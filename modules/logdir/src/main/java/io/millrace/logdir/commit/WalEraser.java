@@ -57,7 +57,8 @@ final class WalEraser implements DiskPace.Work {
     }
 
     private void startAfter(long delayMs) {
-        logDir.fileIoExecutor().runOnSyncThreadLater(delayMs, () -> logDir.pace().start("erase", this));
+        logDir.fileIoExecutor()
+                .runOnSyncThreadLater(delayMs, () -> logDir.pace().start("erase", this));
     }
 
     private void retryLater() {

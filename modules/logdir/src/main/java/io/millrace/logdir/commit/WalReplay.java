@@ -61,7 +61,13 @@ public final class WalReplay {
         replay.run();
         PostponedReplay.save(logDir, frames, replay.postponed.keySet(), salt);
         return new WriteAheadLog(
-                logDir.disk(), logDir.clock(), logDir.path(), config, salt, frames.files(), frames.lastFrameNumber() + 1);
+                logDir.disk(),
+                logDir.clock(),
+                logDir.path(),
+                config,
+                salt,
+                frames.files(),
+                frames.lastFrameNumber() + 1);
     }
 
     /// Replays the entries in `reader`, all of them.

@@ -1,10 +1,9 @@
 package io.millrace.logdir.commit;
 
-import io.millrace.model.Clock;
-import org.jspecify.annotations.Nullable;
 import io.millrace.disk.Disk;
 import io.millrace.disk.DiskFile;
 import io.millrace.disk.TransientDiskException;
+import io.millrace.model.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,7 +108,14 @@ public final class WriteAheadLog {
     ///
     /// @param salt          the salt of all frames ([WalSalt])
     /// @param existingFiles the existing files, in the order of their newest frames
-    WriteAheadLog(Disk disk, Clock clock, Path dir, GroupCommitConfig config, Uuid salt, List<Path> existingFiles, long firstFrame)
+    WriteAheadLog(
+            Disk disk,
+            Clock clock,
+            Path dir,
+            GroupCommitConfig config,
+            Uuid salt,
+            List<Path> existingFiles,
+            long firstFrame)
             throws IOException {
         this.disk = disk;
         this.clock = clock;
@@ -304,7 +311,8 @@ public final class WriteAheadLog {
         var oldest = passes.getFirst();
         long firstBytes = oldest.file.endBytes;
         for (var later : passes)
-            if (!later.equals(oldest) && later.file.equals(oldest.file)) firstBytes = Math.max(firstBytes, later.endBytes);
+            if (!later.equals(oldest) && later.file.equals(oldest.file))
+                firstBytes = Math.max(firstBytes, later.endBytes);
         // a write that has failed may not have made the file grow
         oldest.endBytes = Math.min(oldest.endBytes, disk.sizeBytes(oldest.file.path));
         if (oldest.endBytes <= firstBytes) {

@@ -53,6 +53,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -228,12 +229,11 @@ public record BrokerRuntime(
         PartitionTasks.onPartitionsOpen(shards, quorum, () -> {
             callback.run();
             var first = shards.all().getFirst();
+            Consumer<Runnable> timer =
+                    task -> Shards.execute(first, () -> first.loop().schedule(OLD_COPIES_INTERVAL_NS, task));
             StrayPartitions.cleanUp(
-                    context.logDirectories(),
-                    quorum::image,
-                    context.nodeId(),
-                    this::deleteIfMoved,
-                    task -> Shards.execute(first, () -> first.loop().schedule(OLD_COPIES_INTERVAL_NS, task)));
+                    context.logDirectories(), quorum::image, context.nodeId(), this::deleteIfMoved, timer);
+            StrayPartitions.followDeletions(context.logDirectories(), quorum::image, timer);
         });
     }
 

@@ -12,6 +12,7 @@ import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -46,6 +47,25 @@ final class StrayPartitions {
         var oldCopies = new OldCopies(logDirectories, images, nodeId, timer);
         for (var directory : logDirectories.all())
             cleanUp(logDirectories, directory, images, nodeId, onAssignedElsewhere, oldCopies);
+    }
+
+    /// Deletes the directories that were set aside of topics that are deleted by now, and repeats that.
+    ///
+    /// @param timer runs a task once, after some seconds, on any thread
+    static void followDeletions(
+            LogDirectories logDirectories, Supplier<ClusterImage> images, Consumer<Runnable> timer) {
+        timer.accept(() -> followDeletions(logDirectories, images, timer));
+        var image = images.get();
+        for (var directory : logDirectories.all()) {
+            if (directory.strays().isEmpty() || directory.hasFailed()) continue;
+            try {
+                directory.runOnFileThread(() -> directory
+                        .strays()
+                        .deleteOfDeletedTopics(id -> image.wasDeleted(id) && !image.wasDeletedBySource(id)));
+            } catch (RejectedExecutionException e) {
+                LOG.debug("{} is busy or closed; its stray directories are checked next time", directory.dir(), e);
+            }
+        }
     }
 
     private static void cleanUp(

@@ -68,7 +68,7 @@ public final class CompactionScheduler {
     /// The partition of a shard with the largest share to compact, if any; on that shard's loop.
     private Optional<Candidate> dirtiestOf(Shard shard, Set<PartitionId> tried) {
         return shard.partitions().stream()
-                .filter(partition -> partition.maintenance().isCompacted() && !tried.contains(partition.id()))
+                .filter(partition -> !tried.contains(partition.id()))
                 .filter(partition -> partition.maintenance().isIn(directory))
                 .map(partition -> new Candidate(
                         shard, partition.id(), partition.maintenance().compactionBacklog(directory.cleaner())))

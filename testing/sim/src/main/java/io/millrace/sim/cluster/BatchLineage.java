@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariants: if two replicas have a batch with the same offset and leader epoch, the batches and all their
 /// predecessors are equal (R4). Only one batch is ever committed at an offset (R3). In compacted topics, where
-/// each node compacts by itself, the remaining records must be equal.
+/// each node compacts by itself, the remaining records must be equal. The same holds for deleted records, which
+/// each node erases by itself.
 public final class BatchLineage {
 
     /// Identifies a batch: the leader of an epoch appends only one batch at an offset.
@@ -78,7 +79,7 @@ public final class BatchLineage {
         if (isMirror && batch.isControl() && !isCommitted(batchId)) batches.remove(batchId);
         var first = batches.putIfAbsent(batchId, added);
         if (first == null) return batchId;
-        if (first.hash() != added.hash() && !(isCompacted && first.canCompactTo(batch))) {
+        if (first.hash() != added.hash() && !mayBecome(first, batch)) {
             throw new InvariantViolation(
                     "R4", "node %d has a different batch in %s at %s".formatted(node, id, batchId));
         }
@@ -91,6 +92,15 @@ public final class BatchLineage {
                             .formatted(node, added.previous(), batchId, id, first.previous()));
         }
         return batchId;
+    }
+
+    /// Whether compaction or the erasure of deleted records explains the difference. A mirror may get a batch that
+    /// its source has erased, before it deletes these records itself.
+    private boolean mayBecome(BatchInfo known, RecordBatch batch) {
+        if (isCompacted) return known.canCompactTo(batch);
+        return known.canCompactTo(batch)
+                && CompactedBatches.differOnlyBefore(
+                        isMirror ? Long.MAX_VALUE : deletedBefore, known.original(), batch);
     }
 
     private static long hash(RecordBatch batch) {
@@ -192,7 +202,7 @@ public final class BatchLineage {
         var known = batches.get(batchId);
         return known != null
                 && committed.getOrDefault(batch.baseOffset(), batchId).equals(batchId)
-                && (known.hash() == hash(batch) || (isCompacted && known.canCompactTo(batch)));
+                && (known.hash() == hash(batch) || mayBecome(known, batch));
     }
 
     /// What remains when all replicas are told to truncate.

@@ -32,9 +32,16 @@ final class CommittedLog {
     /// The offset of the last record of each key that a `read_committed` reader gets.
     private final Map<ByteBuffer, Long> lastOffsets = new HashMap<>();
 
+    /// The highest start offset so far. Records before it may be erased from their batches.
+    private long deletedEnd;
+
     CommittedLog(String name, boolean isCompacted) {
         this.name = name;
         this.isCompacted = isCompacted;
+    }
+
+    void onStartOffset(long offset) {
+        deletedEnd = Math.max(deletedEnd, offset);
     }
 
     /// Adds the next batch.
@@ -90,8 +97,8 @@ final class CommittedLog {
     void checkCommitted(String invariant, String where, RecordBatch batch) {
         var original = batches.get(batch.baseOffset());
         if (original != null && original.bytes().equals(batch.bytes())) return;
-        boolean isCompactedVersion = isCompacted
-                && original != null
+        boolean isCompactedVersion = original != null
+                && (isCompacted || CompactedBatches.differOnlyBefore(deletedEnd, original, batch))
                 && batch.crc() == batch.computeCrc()
                 && batch.partitionLeaderEpoch() == original.partitionLeaderEpoch()
                 && ProducerFields.of(batch).equals(ProducerFields.of(original))

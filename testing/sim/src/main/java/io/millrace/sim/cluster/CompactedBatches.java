@@ -8,6 +8,7 @@ import io.millrace.sim.InvariantViolation;
 import io.millrace.wire.record.KafkaRecordReader;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Compares copies of a batch that replicas have compacted independently. Each may have lost other records.
 public final class CompactedBatches {
@@ -24,6 +25,15 @@ public final class CompactedBatches {
         return records(other).values().stream()
                 .allMatch(
                         record -> records.getOrDefault(record.offset(), record).equals(record));
+    }
+
+    /// Whether one of two compatible batches lacks records of the other, and all of them are before `offset`.
+    public static boolean differOnlyBefore(long offset, RecordBatch one, RecordBatch other) {
+        var first = records(one).keySet();
+        var second = records(other).keySet();
+        return !first.equals(second)
+                && Stream.concat(first.stream(), second.stream())
+                        .allMatch(each -> each < offset || (first.contains(each) && second.contains(each)));
     }
 
     /// The records of a batch, by offset.

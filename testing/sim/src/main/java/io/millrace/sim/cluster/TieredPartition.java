@@ -95,6 +95,7 @@ final class TieredPartition {
 
     private void checkBatches(List<RecordBatch> batches) {
         if (lineage == null) adoptNew(batches);
+        log.onStartOffset(remote.startOffset());
         if (remote.endOffset() > log().endOffset())
             throw log.violation(
                     "O1", "the store", "ends at %d, after the committed records".formatted(remote.endOffset()));
@@ -123,6 +124,7 @@ final class TieredPartition {
     /// A node uploads these batches, which no manifest names yet.
     void onUpload(StoreRequest request, List<RecordBatch> batches) {
         if (lineage == null) return;
+        log.onStartOffset(remote.startOffset());
         for (var batch : batches) {
             log().checkCommitted("O1", request.toString(), batch);
             if (log.isUndecided(batch))

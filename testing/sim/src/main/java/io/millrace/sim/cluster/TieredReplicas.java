@@ -103,6 +103,7 @@ final class TieredReplicas {
             var batches = TableCheck.storedBatches(replica.host().disk(), dir).orElseThrow().stream()
                     .filter(batch -> batch.endOffset() > start)
                     .toList();
+            partition.log().onStartOffset(partition.startOffset());
             partition.log().checkRange("O5", "the replica on " + replica.host(), batches, start, endOffset());
         }
     }

@@ -410,7 +410,8 @@ class DormancyTest {
     private void assertSetAside(SimDisk disk, @Nullable ByteBuffer records) {
         sites.until("the replica has left", () -> !disk.hasDirectory(DIR));
         var kept = disk.filesBelow(ClusterNode.DATA_DIR).stream()
-                .filter(file -> file.toString().contains("-stray/"));
+                .filter(file ->
+                        file.toString().contains("-stray/") && !file.toString().contains("/topic-id."));
         assertEquals(Collections.singletonList(records), kept.map(disk::peek).toList());
     }
 
