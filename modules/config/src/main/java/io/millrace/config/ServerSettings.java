@@ -211,6 +211,13 @@ public final class ServerSettings {
                     + " ended is fenced at once. A higher value delays demotions by as much.");
 
     /// Not a Kafka setting.
+    public static final ConfigKey<Duration> DELAY_LOG_RETENTION = ConfigKey.ofMillis(
+                    "delivery.log.retention.ms", Duration.ofMinutes(10))
+            .allow(v -> v.toMillis() >= 1_000 && v.toMillis() <= 3_600_000, "1000 to 3600000 milliseconds")
+            .doc("How long __delayed_records keeps a record at least. If a producer retries a delayed record later than"
+                    + " that, after a change of the leader, the record can be delivered twice.");
+
+    /// Not a Kafka setting.
     public static final ConfigKey<Boolean> LEADERSHIP_ALLOWED = ConfigKey.ofBoolean("leadership.allowed", true)
             .doc("Whether a node may lead partitions. Set it to false for a running node to drain it: leadership"
                     + " moves to other nodes, except where no other replica can lead. It can only be set"
@@ -416,6 +423,7 @@ public final class ServerSettings {
                             DESCRIBE_MAX_PARTITIONS,
                             ELECTION_TIMEOUT_MS,
                             SESSION_TIMEOUT,
+                            DELAY_LOG_RETENTION,
                             LEADERSHIP_ALLOWED,
                             CORDONED_LOG_DIRS,
                             REPLICAS_MOVE_TO,

@@ -123,6 +123,7 @@ class KafkaDefinitionsTest {
                         "cluster.listen",
                         "cluster.restored",
                         "cluster.session.timeout.ms",
+                        "delivery.log.retention.ms",
                         "delegation.token.master.key",
                         "delivery.delay",
                         "delivery.delay.ms",

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// The records that go on waiting are not written again, and parts are not read again if their
 /// [KeyFingerprints] rule out all cancelled keys.
 ///
+/// A sweep begins after many cancellations, or when the first of them has waited for its erasure delay.
+///
 /// Every record that an earlier cancellation applies to has a [Discarded] entry before the [Swept] entry. So a
 /// leader that replays the log forgets the same cancellations, and needs no more memory than its predecessor.
 final class CancellationSweep {
@@ -35,6 +37,12 @@ final class CancellationSweep {
     /// The cancellations since the last sweep began. Forgotten cancellations count too, because the next leader
     /// may remember them during its replay.
     private long unswept;
+
+    /// The timestamp of the first of these cancellations.
+    private long firstUnsweptMs;
+
+    /// When it is checked next whether these cancellations are overdue.
+    private long nextCheckMs;
 
     /// The running sweep covers the cancellations before this offset.
     private long end = IDLE;
@@ -64,7 +72,7 @@ final class CancellationSweep {
     /// The part of the log to read next; null for none. Then [#onRead] or [#onNotRead] must be called.
     @Nullable
     OffsetRange next(long nowMs) {
-        if (end == IDLE && unswept > cancellationsPerSweep) begin();
+        if (end == IDLE && (unswept > cancellationsPerSweep || isOverdue(nowMs))) begin();
         if (end == IDLE || reading != null || isFinished) return null;
         var chunk = skipToCandidate();
         if (chunk == null) {
@@ -76,6 +84,13 @@ final class CancellationSweep {
         if (chunk.pausedUntilMs() > nowMs) return null;
         reading = chunk;
         return new OffsetRange(chunk.first, chunk.end);
+    }
+
+    /// A cancelled record counts as waiting until it is swept or due, and cannot leave the log before.
+    private boolean isOverdue(long nowMs) {
+        if (unswept == 0 || nowMs - firstUnsweptMs < chunks.shortMs() || nowMs < nextCheckMs) return false;
+        nextCheckMs = nowMs + chunks.shortMs();
+        return nowMs - firstUnsweptMs >= chunks.erasureDelayMs();
     }
 
     private @Nullable LogChunk skipToCandidate() {
@@ -139,7 +154,7 @@ final class CancellationSweep {
     }
 
     void onCancellation() {
-        unswept++;
+        if (unswept++ == 0) firstUnsweptMs = chunks.lastEntryMs();
     }
 
     void onCommitted(Swept entry) {

@@ -1,5 +1,6 @@
 package io.millrace.coordinator.delay;
 
+import io.millrace.model.ErasureDelay;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.LogRecord;
 import java.util.List;
@@ -16,20 +17,18 @@ final class ChunkIndex {
     /// what is read again stays small.
     private static final long MIN_CHUNK_BYTES = 32 << 10;
 
-    /// While there are fewer parts than this, a part also ends after [#CHUNK_MS]. Only whole parts are deleted,
-    /// and a trickle of records takes months to fill a part.
+    /// While there are fewer parts than this, or if it has obsolete records, a part also ends after [#shortMs].
+    /// Only whole parts are deleted, and a trickle of records takes months to fill a part.
     private static final int MAX_SHORT_CHUNKS = 16;
-
-    private static final long CHUNK_MS = 60_000;
 
     /// What the log stores of a record besides its contents.
     private static final int RECORD_BYTES = 10;
 
-    /// The log is not deleted before this time has passed: producers may send the same records again, which is
-    /// recognized by what the log says of their batches.
+    /// By default, the log is not deleted before this time has passed: producers may send the same records again,
+    /// which is recognized by what the log says of their batches.
     static final long KEPT_MS = 600_000;
 
-    /// Records are copied from the beginning to the end if what is older than [#KEPT_MS] is larger than this, and
+    /// Records are copied from the beginning to the end if what is older than `keptMs` is larger than this, and
     /// more than twice as large as the records there that wait.
     private static final long MIN_BYTES_TO_MOVE = 64 << 20;
 
@@ -42,6 +41,7 @@ final class ChunkIndex {
     /// A longer time between two entries may be an outage, or the difference between the clocks of two nodes.
     private static final long MAX_GAP_MS = 10_000;
 
+    private final long keptMs;
     private final TreeMap<Long, LogChunk> chunks = new TreeMap<>();
     private long end;
     private long waiting;
@@ -50,6 +50,9 @@ final class ChunkIndex {
     private long activeMs;
 
     private long newestEntryMs;
+
+    /// When the last entry was written, but not in the future. So a replay does not make records younger.
+    private long lastEntryMs;
 
     /// The last part, to which entries are added; null if a new one has to begin.
     private @Nullable LogChunk open;
@@ -67,6 +70,16 @@ final class ChunkIndex {
     /// The part whose records are being copied to the end of the log; null for none.
     private @Nullable LogChunk moving;
 
+    /// @param keptMs see [#KEPT_MS]
+    ChunkIndex(long keptMs) {
+        this.keptMs = keptMs;
+    }
+
+    /// A time that adds little to that for which the log is kept.
+    long shortMs() {
+        return keptMs / 10;
+    }
+
     /// Adds a record of the log.
     ///
     /// @param isEntryStart whether a new part may begin with it
@@ -81,6 +94,7 @@ final class ChunkIndex {
         chunk.end = record.offset() + 1;
         chunk.sizeBytes += record.sizeBytes() + RECORD_BYTES;
         chunk.writtenMs = nowMs;
+        if (isEntryStart) lastEntryMs = Math.min(record.timestampMs(), nowMs);
         if (isEntryStart && record.timestampMs() > newestEntryMs) {
             activeMs += Math.min(record.timestampMs() - newestEntryMs, MAX_GAP_MS);
             newestEntryMs = record.timestampMs();
@@ -90,7 +104,8 @@ final class ChunkIndex {
     }
 
     private boolean isComplete(LogChunk last, long nowMs) {
-        return last.sizeBytes >= CHUNK_BYTES || (chunks.size() < MAX_SHORT_CHUNKS && nowMs - openedMs >= CHUNK_MS);
+        boolean isShort = chunks.size() < MAX_SHORT_CHUNKS || last.obsoleteMs != LogChunk.NEVER;
+        return last.sizeBytes >= CHUNK_BYTES || (isShort && nowMs - openedMs >= shortMs());
     }
 
     private @Nullable LogChunk chunkOf(long offset) {
@@ -174,7 +189,25 @@ final class ChunkIndex {
         var chunk = chunkOf(offset);
         if (chunk == null || !chunk.remove(offset)) return false;
         waiting--;
+        markObsolete(offset);
         return true;
+    }
+
+    /// The record was delivered or cancelled, or never waited. Its part has to leave the log in time.
+    void markObsolete(long offset) {
+        var chunk = chunkOf(offset);
+        if (chunk != null) chunk.obsoleteMs = Math.min(chunk.obsoleteMs, lastEntryMs);
+    }
+
+    long lastEntryMs() {
+        return lastEntryMs;
+    }
+
+    /// How long obsolete records stay at least, because all records that wait may have to be read or copied.
+    long erasureDelayMs() {
+        long bytes = 0;
+        for (var chunk : chunks.values()) bytes += chunk.waitingBytes();
+        return ErasureDelay.forBytes(bytes);
     }
 
     /// The transaction of the record was committed.
@@ -254,9 +287,10 @@ final class ChunkIndex {
         if (moving != null && !moving.isDone()) return null;
         moving = null;
         var first = firstWaiting();
-        if (first == null || first.equals(open) || first.equals(loading)) return null;
+        if (first == null || first.equals(loading)) return null;
         boolean isReady = first.isAtRest() && first.nextDueMs > dueMs && first.pausedUntilMs() <= nowMs;
-        if (!isReady || !isOld(first, nowMs) || !isMostlyDone(nowMs)) return null;
+        if (!isReady || !isOld(first, nowMs) || !(isMostlyDone(nowMs) || keepsObsolete(first, nowMs))) return null;
+        if (first.equals(open)) open = null;
         first.isMoving = true;
         moving = first;
         return new OffsetRange(first.first, first.end);
@@ -289,7 +323,13 @@ final class ChunkIndex {
     }
 
     private boolean isOld(LogChunk chunk, long nowMs) {
-        return nowMs - chunk.writtenMs >= KEPT_MS || activeMs - chunk.activeMs >= KEPT_MS;
+        return nowMs - chunk.writtenMs >= keptMs || activeMs - chunk.activeMs >= keptMs;
+    }
+
+    /// Whether `first`, in which records wait, keeps records in the log that have been obsolete for too long.
+    private boolean keepsObsolete(LogChunk first, long nowMs) {
+        long latestMs = nowMs - Math.max(keptMs, erasureDelayMs());
+        return chunks.tailMap(first.first).values().stream().anyMatch(chunk -> chunk.obsoleteMs <= latestMs);
     }
 
     /// Counts only what could be deleted by now.
@@ -315,6 +355,7 @@ final class ChunkIndex {
     long removeDone(long limit, long nowMs) {
         long start = firstNeeded(limit, nowMs);
         chunks.headMap(start).clear();
+        if (chunks.isEmpty()) open = null;
         return start;
     }
 
@@ -323,7 +364,7 @@ final class ChunkIndex {
         for (var chunk : chunks.values()) {
             if (!chunk.needsPrevious) start = chunk.first;
             boolean isNeeded = !chunk.isDone() || chunk.end > limit || !isOld(chunk, nowMs);
-            if (isNeeded || chunk.equals(open)) return start;
+            if (isNeeded) return start;
         }
         return end;
     }

@@ -14,6 +14,7 @@ import io.millrace.model.delay.DelayedQuery;
 import io.millrace.model.delay.PageCollector;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ public final class DelaySchedule {
     public record MovedRecords(Stored entry, List<LogRecord> records) {}
 
     private final EntrySequence entries = new EntrySequence();
-    private final ChunkIndex chunks = new ChunkIndex();
+    private final ChunkIndex chunks;
     private final TargetPartitions targets = new TargetPartitions();
     private final KeyFingerprints waitingKeys;
     private final CancellationSweep sweep;
@@ -82,10 +83,16 @@ public final class DelaySchedule {
     /// @param logId  identifies the log among all logs of the cluster
     /// @param memory shared with other logs
     public DelaySchedule(long logId, DueRecordMemory memory) {
-        this(logId, memory, CANCELLATIONS_PER_SWEEP);
+        this(logId, memory, Duration.ofMillis(ChunkIndex.KEPT_MS));
     }
 
-    DelaySchedule(long logId, DueRecordMemory memory, int cancellationsPerSweep) {
+    /// @param retention how long the log is kept at least
+    public DelaySchedule(long logId, DueRecordMemory memory, Duration retention) {
+        this(logId, memory, retention, CANCELLATIONS_PER_SWEEP);
+    }
+
+    DelaySchedule(long logId, DueRecordMemory memory, Duration retention, int cancellationsPerSweep) {
+        this.chunks = new ChunkIndex(retention.toMillis());
         this.waitingKeys = new KeyFingerprints(memory);
         this.sweep = new CancellationSweep(chunks, targets, waitingKeys, cancellationsPerSweep);
         this.waiting = new WaitingRecords(chunks, targets, sweep);
@@ -106,7 +113,10 @@ public final class DelaySchedule {
         var entry = entries.next(record);
         chunks.add(record, entry != null, nowMs);
         switch (entry) {
-            case null -> addDelayed(record, nowMs);
+            case null -> {
+                addDelayed(record, nowMs);
+                if (!chunks.isWaiting(record.offset())) chunks.markObsolete(record.offset());
+            }
             case Stored stored -> onStored(record.offset(), stored, nowMs);
             case TransactionEnded ended -> onTransactionEnded(ended, nowMs);
             case Discarded discarded -> {

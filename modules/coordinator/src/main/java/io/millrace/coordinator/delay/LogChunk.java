@@ -29,6 +29,9 @@ final class LogChunk {
     /// How long the log had been taking entries then.
     long activeMs;
 
+    /// Since when it has a record that does not wait, by the timestamps of the entries; [#NEVER] if it has none.
+    long obsoleteMs = NEVER;
+
     /// The earliest time at which a record is due that is not loaded; it may be too early.
     long nextDueMs = NEVER;
 

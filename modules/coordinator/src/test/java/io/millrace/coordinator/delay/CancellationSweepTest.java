@@ -87,11 +87,11 @@ class CancellationSweepTest extends DelayLogTest {
     @Test
     void aSmallBacklogMovesSoThatAReleaseWithoutSweepsCanReplayTheLog() {
         replay();
-        storeKeys(1_000);
+        storeKeys(20_000); // too many to be moved already for the erasure of the cancellations
         long later = NOW + ChunkIndex.KEPT_MS;
-        write(1_000, 200_000, CancellationSweepTest::cancellation);
+        write(20_000, 219_000, CancellationSweepTest::cancellation);
         assertNull(schedule.nextToMove(later));
-        write(200_000, 202_000, CancellationSweepTest::cancellation);
+        write(219_000, 221_000, CancellationSweepTest::cancellation);
         assertNotNull(schedule.nextToMove(later));
     }
 

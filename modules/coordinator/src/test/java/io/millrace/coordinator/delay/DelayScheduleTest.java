@@ -213,7 +213,7 @@ class DelayScheduleTest extends DelayLogTest {
         long later = NOW + ChunkIndex.KEPT_MS;
         assertEquals(0, schedule.deletableEnd(later), "the log does not say yet that the second is discarded");
         for (var discarded : schedule.takeDiscarded()) write(discarded, List.of(), NOW);
-        assertEquals(second, schedule.deletableEnd(later));
+        assertEquals(log.size(), schedule.deletableEnd(later));
         replayFrom(second);
         assertEquals(0, schedule.waiting());
         assertEquals(List.of(), deliver(later));

@@ -15,6 +15,7 @@ import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.record.LogRecord;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -80,7 +81,7 @@ class RandomCancellationsTest {
         }
 
         private static DelaySchedule newSchedule() {
-            return new DelaySchedule(7, new DueRecordMemory(1L << 40), 5);
+            return new DelaySchedule(7, new DueRecordMemory(1L << 40), Duration.ofMinutes(10), 5);
         }
 
         /// Returns how many batches were copies.

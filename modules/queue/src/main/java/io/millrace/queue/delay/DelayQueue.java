@@ -18,6 +18,7 @@ import io.millrace.replica.Shards;
 import io.millrace.request.RecordRangeReader;
 import io.millrace.request.RecordRangeReader.Chunk;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -97,8 +98,9 @@ final class DelayQueue {
             DueRecordMemory memory,
             Clock clock) {}
 
-    /// @param onClosed runs when the queue ends, because another node leads the partition, or its log has failed
-    DelayQueue(Dependencies dependencies, Partition partition, Runnable onClosed) {
+    /// @param retention how long the log is kept at least
+    /// @param onClosed  runs when the queue ends, because another node leads the partition, or its log has failed
+    DelayQueue(Dependencies dependencies, Partition partition, Duration retention, Runnable onClosed) {
         this.shard = dependencies.shard();
         this.partition = partition;
         this.log = new DelayLog(dependencies, partition, this::close);
@@ -111,7 +113,7 @@ final class DelayQueue {
                 ^ topic.getLeastSignificantBits()
                 ^ ((long) partition.id().index() << 48);
         this.memory = dependencies.memory();
-        this.schedule = new DelaySchedule(logId, memory);
+        this.schedule = new DelaySchedule(logId, memory, retention);
         this.queries = new DelayQueueQueries(schedule, log, clock);
         this.leaderEpoch = partition.leaderEpoch();
         this.nextOffset = partition.logStartOffset();

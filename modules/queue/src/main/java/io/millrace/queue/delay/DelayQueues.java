@@ -1,5 +1,6 @@
 package io.millrace.queue.delay;
 
+import io.millrace.config.ServerSettings;
 import io.millrace.coordinator.delay.DueRecordMemory;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
@@ -91,7 +92,8 @@ final class DelayQueues {
 
     private void start(Partition partition) {
         var id = partition.id();
-        var queue = new DelayQueue(dependencies, partition, () -> {
+        var retention = context.serverValues().apply(shard.image()).get(ServerSettings.DELAY_LOG_RETENTION);
+        var queue = new DelayQueue(dependencies, partition, retention, () -> {
             queues.remove(id);
             restartLater(id);
         });
