@@ -4,6 +4,7 @@ import io.millrace.model.Failure;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -57,12 +58,18 @@ public interface ObjectStore extends AutoCloseable {
     Task<Listing> list(String prefix, String after, Executor loop);
 
     /// Like [#list], but only the folders directly below `prefix`, as entries of size 0 whose keys end with `/`.
-    /// A store with real directories may list folders that have no objects any more: ask [#hasObjects].
+    /// A store with real directories may list folders that have no objects any more: see [#withObjects].
     Task<Listing> listFolders(String prefix, String after, Executor loop);
 
-    /// Whether any key begins with `prefix`.
-    default Task<Boolean> hasObjects(String prefix, Executor loop) {
-        return list(prefix, "", loop).map(page -> !page.entries().isEmpty() || page.hasMore());
+    /// Those of the listed folders that have objects, with one request for each folder.
+    default Task<List<Listing.Entry>> withObjects(List<Listing.Entry> folders, Executor loop) {
+        var found = new ArrayList<Listing.Entry>();
+        var listed = Task.forEach(
+                folders,
+                folder -> list(folder.key(), "", loop).onSuccess(page -> {
+                    if (!page.entries().isEmpty() || page.hasMore()) found.add(folder);
+                }));
+        return listed.map(_ -> found);
     }
 
     /// Passes each page of [#list] to `step`, with one request for each page.

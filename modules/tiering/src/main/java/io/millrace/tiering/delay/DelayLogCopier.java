@@ -52,9 +52,46 @@ public final class DelayLogCopier {
     }
 
     public Task<?> run() {
-        return Task.whileTrue(
-                () -> !isCurrent() && newParts < MAX_NEW_PARTS,
-                () -> source.fetch().apply(buffered.end()).then(this::onFetched));
+        return splitAtStart()
+                .handle(_ -> Task.whileTrue(
+                        () -> !isCurrent() && newParts < MAX_NEW_PARTS,
+                        () -> source.fetch().apply(buffered.end()).then(this::onFetched)));
+    }
+
+    /// Splits the part in which the log begins now. Otherwise a record that waits for a year would keep the deleted
+    /// records before it in the store. After a failure the part stays whole until the next backup.
+    private Task<?> splitAtStart() {
+        long start = source.offsets().first();
+        var whole = parts.stream()
+                .filter(part ->
+                        part.offsets().first() < start && start < part.offsets().end())
+                .findFirst()
+                .orElse(null);
+        if (whole == null) return Task.done();
+        return store.read(whole).then(read -> {
+            var bytes = read.slice();
+            int cut = 0;
+            while (cut < bytes.limit() && new RecordBatch(bytes, cut).endOffset() <= start)
+                cut += new RecordBatch(bytes, cut).sizeBytes();
+            if (cut == 0 || cut == bytes.limit()) return Task.done();
+            var rest = bytes.slice(cut, bytes.limit() - cut);
+            return write(new OffsetRange(whole.offsets().first(), start), bytes.slice(0, cut))
+                    .then(deleted -> write(
+                                    new OffsetRange(start, whole.offsets().end()), rest)
+                            .map(kept -> {
+                                int index = parts.indexOf(whole);
+                                parts.set(index, kept);
+                                parts.add(index, deleted);
+                                return true;
+                            }));
+        });
+    }
+
+    private Task<DelayLogCopy.Part> write(OffsetRange offsets, ByteBuffer content) {
+        var bytes = new byte[content.remaining()];
+        content.get(bytes);
+        var name = "%s/%s-%s-%s".formatted(source.index(), offsets.first(), offsets.end(), source.wallMs());
+        return store.write(source.clusterId(), name, offsets, bytes);
     }
 
     /// What has been copied, also after a failure.
@@ -98,14 +135,12 @@ public final class DelayLogCopier {
     }
 
     private Task<?> writePart() {
-        var name = "%s/%s-%s-%s".formatted(source.index(), buffered.first(), buffered.end(), source.wallMs());
-        return store.write(source.clusterId(), name, buffered, batches.toByteArray())
-                .map(part -> {
-                    if (!parts.isEmpty() && parts.getLast().offsets().first() == buffered.first()) parts.removeLast();
-                    batches.reset();
-                    buffered = new OffsetRange(buffered.end(), buffered.end());
-                    newParts++;
-                    return parts.add(part);
-                });
+        return write(buffered, ByteBuffer.wrap(batches.toByteArray())).map(part -> {
+            if (!parts.isEmpty() && parts.getLast().offsets().first() == buffered.first()) parts.removeLast();
+            batches.reset();
+            buffered = new OffsetRange(buffered.end(), buffered.end());
+            newParts++;
+            return parts.add(part);
+        });
     }
 }

@@ -3,7 +3,6 @@ package io.millrace.tiering.garbage;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Task;
-import io.millrace.store.Listing;
 import io.millrace.store.ObjectStore;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.StoreAccess;
@@ -70,10 +69,16 @@ public record Notes(ObjectStore store, Executor loop, String clusterId) {
         });
     }
 
-    Task<Boolean> hasOtherCluster() {
+    /// Whether the store has backups of another cluster.
+    public Task<Boolean> hasOtherCluster() {
         var own = ObjectKeys.BACKUPS + clusterId + "/";
         return store.listAllFolders(ObjectKeys.BACKUPS, loop)
-                .map(folders -> !folders.stream().map(Listing.Entry::key).allMatch(own::equals));
+                .then(folders -> store.withObjects(
+                        folders.stream()
+                                .filter(folder -> !folder.key().equals(own))
+                                .toList(),
+                        loop))
+                .map(others -> !others.isEmpty());
     }
 
     private Note<IdSet> ids(String prefix, String name) {

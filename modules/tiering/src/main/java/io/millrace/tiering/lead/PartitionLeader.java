@@ -55,7 +55,7 @@ final class PartitionLeader {
     /// @param changes      how many changes run at a time
     /// @param transfers    how many bytes they upload at a time
     /// @param sweeps       how many sweeps and discards run at a time
-    /// @param isCompacting whether a compaction runs on any loop of this node
+    /// @param isCompacting whether a compaction or an erasure runs on any loop of this node
     record Turns(Permits changes, Permits transfers, Permits sweeps, AtomicBoolean isCompacting) {}
 
     private final WriteContext context;
@@ -63,6 +63,7 @@ final class PartitionLeader {
     private final Leadership leadership;
     private final Turns turns;
     private final UploadSchedule uploads;
+    private final ErasureSchedule erasures;
 
     /// The first id of the change that is running, or waits for its turn.
     private long changeFirstId = NO_ID;
@@ -80,6 +81,7 @@ final class PartitionLeader {
     private int compactionFailures;
     private long nextChangeNs;
     private long nextExpiryNs;
+    private long nextErasureNs;
     private long nextCompactionNs;
     private long nextSweepNs;
 
@@ -89,8 +91,10 @@ final class PartitionLeader {
         this.leadership = leadership;
         this.turns = turns;
         this.uploads = new UploadSchedule(access.config(), leadership.remote().objects() != null);
+        this.erasures = new ErasureSchedule(access.config());
         this.nextChangeNs = access.nowNs();
         this.nextExpiryNs = nextChangeNs;
+        this.nextErasureNs = nextChangeNs;
         this.nextCompactionNs = nextChangeNs;
         // by then the last requests of the previous leader have arrived
         this.nextSweepNs = nextChangeNs + access.config().deleteDelay().toNanos() / 2;
@@ -115,6 +119,11 @@ final class PartitionLeader {
         } else if (summary != null && !isCompacting && isExpiryDue(partition, summary)) {
             nextExpiryNs = access.nowNs() + access.config().tick().toNanos();
             runChange("its old objects cannot be dropped", this::expire);
+        } else if (summary != null
+                && !isCompacting
+                && isErasureDue(partition, summary)
+                && turns.isCompacting().compareAndSet(false, true)) {
+            runChange("its deleted records cannot be erased", this::erase);
         } else {
             if (summary != null && !isCompacting) compactIfDue(partition, summary);
             if (uploads.isDue(partition, access.nowNs(), DiskRelief.needsSpace(partition)))
@@ -129,6 +138,7 @@ final class PartitionLeader {
         return summary != null
                 && (isAllDeleted(partition, summary)
                         || Expiry.isDue(partition, summary, access.time().nowMs())
+                        || isErasureDue(partition, summary)
                         || StoreCompaction.mayBeDue(access, partition, summary)
                         || StoreCompaction.awaitsBackup(partition));
     }
@@ -156,6 +166,9 @@ final class PartitionLeader {
             long nowMs = access.time().nowMs();
             dueInMs = Math.min(dueInMs, Expiry.dueInMs(tiers.logConfig(), summary, nowMs));
             dueInMs = Math.min(dueInMs, StoreCompaction.dueInMs(replica, summary, nowMs));
+            long erasureInMs = erasures.dueInMs(replica, summary, replica.logStartOffset(), access.nowNs());
+            dueInMs = Math.min(
+                    dueInMs, Math.max(erasureInMs, TimeUnit.NANOSECONDS.toMillis(nextErasureNs - access.nowNs())));
         }
         // otherwise an outage of the store would wake all partitions
         return canWrite() ? dueInMs : Math.max(dueInMs, access.config().tick().toMillis());
@@ -236,6 +249,37 @@ final class PartitionLeader {
         return open.isEmpty() || summary == null
                 ? ManifestChange.interrupted()
                 : new Expiry(context, leadership, open.get(), summary).run();
+    }
+
+    private boolean isErasureDue(Partition partition, ManifestSummary summary) {
+        long startOffset = partition.deletions().input().firstKeptOffset();
+        return erasures.dueInMs(partition, summary, startOffset, access.nowNs()) <= 0
+                && erasures.endOffset() <= startOffset
+                && hasPassed(nextErasureNs)
+                && partition.takesRecords()
+                && !context.garbage().isFull();
+    }
+
+    /// An object that cannot be read must not hold up the uploads, so a failure pauses only the erasures.
+    private Task<?> erase() {
+        var open = leadership.partition();
+        var summary = leadership.remote().objects();
+        long endOffset = erasures.endOffset();
+        Task<?> erased = open.isEmpty() || summary == null
+                ? ManifestChange.interrupted()
+                : new ObjectErasure(context, leadership, open.get(), summary, endOffset).run();
+        return erased.handle(result -> {
+            turns.isCompacting().set(false);
+            if (result instanceof Result.Failed<?>(var failure)) {
+                nextErasureNs = access.nowNs() + access.config().lookback().toNanos();
+                if (!leadership.isOver())
+                    LOG.warn(
+                            "partition {}: its deleted records cannot be erased in the object store now: {}",
+                            leadership.name(),
+                            failure.message());
+            } else erasures.onErased(endOffset);
+            return Task.done();
+        });
     }
 
     private static boolean isAllDeleted(Partition partition, ManifestSummary summary) {

@@ -45,6 +45,8 @@ final class DeletedRecords {
     Task<TopicPart> addTo(TopicPart part) {
         var expiring = new LinkedHashMap<ConfigKey<?>, Long>();
         var extended = new ArrayList<RestoredLog>();
+        boolean isCompacted =
+                part.source().values().get(TopicSettings.CLEANUP_POLICY).contains("compact");
         warnOfEarlierRestore(part.topic());
         return sourceAt(sinceMs, part.topic())
                 .then(earlier -> Task.forEachConcurrently(part.logs(), Reconciliation.LOGS_AT_A_TIME, log -> {
@@ -55,7 +57,7 @@ final class DeletedRecords {
                                             .of(log.stored().partition())
                                             .startOffset())
                                     .orElse(0L);
-                            return new EarlierObjects(log, start)
+                            return new EarlierObjects(log, start, isCompacted)
                                     .run(access.image().clusterId())
                                     .onSuccess(objects -> {
                                         warnOfGap(log, start, log.remote().startOffset());

@@ -26,11 +26,12 @@ final class EarlierObjects {
 
     private static final int MANIFESTS_AT_A_TIME = 4;
 
-    private record Candidate(ObjectRef manifest, OffsetRange offsets) {}
+    private record Candidate(ObjectRef manifest, OffsetRange offsets, RemoteObject firstObject) {}
 
     private final RestoredLog log;
     private final StoredObjects stored;
     private final long wantedStart;
+    private final boolean isCompacted;
     private final ObjectSequence objects;
     private final List<Candidate> candidates = new ArrayList<>();
     private final SortedMap<Integer, Long> epochStarts = new TreeMap<>();
@@ -38,7 +39,8 @@ final class EarlierObjects {
     /// The search goes on before this offset.
     private long cursor;
 
-    EarlierObjects(RestoredLog log, long wantedStart) {
+    EarlierObjects(RestoredLog log, long wantedStart, boolean isCompacted) {
+        this.isCompacted = isCompacted;
         this.log = log;
         this.stored = log.stored();
         this.wantedStart = wantedStart;
@@ -55,8 +57,7 @@ final class EarlierObjects {
         var searched = own.then(
                         _ -> new Notes(stored.store(), stored.loop(), clusterId).requireAdoption(stored.partition()))
                 .then(adoption -> stored.list()
-                        .then(listed -> findCandidates(listed.keySet())
-                                .then(_ -> Task.whileTrue(this::hasCandidates, () -> addNext(adoption, listed)))));
+                        .then(listed -> findCandidates(listed.keySet()).then(_ -> extend(adoption, listed))));
         return searched.map(_ -> {
             if (objects.isEmpty()) return List.of();
             var all = objects.upTo(before.endOffset());
@@ -72,6 +73,19 @@ final class EarlierObjects {
         });
     }
 
+    private Task<?> extend(Adoption adoption, Map<String, Long> listed) {
+        var firstObjects = candidates.stream()
+                .map(Candidate::firstObject)
+                .filter(object -> !isCompacted && !adoption.excludes(object.id()))
+                .distinct()
+                .toList();
+        return Task.whileTrue(this::hasCandidates, () -> addNext(adoption, listed))
+                .then(_ -> stored.missing(firstObjects, listed))
+                .onSuccess(missing -> firstObjects.stream()
+                        .filter(object -> !missing.contains(object.id()))
+                        .forEach(objects::replaceErased));
+    }
+
     private Task<?> findCandidates(Set<String> keys) {
         return Task.forEachConcurrently(
                 ObjectKeys.manifestsIn(keys).toList(),
@@ -79,7 +93,7 @@ final class EarlierObjects {
                 id -> ConfirmedRead.find(() -> stored.refOf(id)
                         .then(ref -> stored.manifest(ref)
                                 .map(manifest -> candidates.add(
-                                        new Candidate(ref, manifest.totals().offsets()))))));
+                                        new Candidate(ref, manifest.totals().offsets(), manifest.firstObject()))))));
     }
 
     private boolean hasCandidates() {

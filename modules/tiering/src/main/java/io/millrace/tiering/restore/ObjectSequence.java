@@ -23,6 +23,15 @@ final class ObjectSequence {
         byFirstOffset.put(object.offsets().first(), object);
     }
 
+    /// Takes `earlier` in place of an object of the same offsets, from which records have been erased. An object is
+    /// erased while it is the first of its manifest.
+    void replaceErased(RemoteObject earlier) {
+        var present = byFirstOffset.get(earlier.offsets().first());
+        if (present != null
+                && present.offsets().equals(earlier.offsets())
+                && present.recordBytes() < earlier.recordBytes()) add(earlier);
+    }
+
     boolean isEmpty() {
         return byFirstOffset.isEmpty();
     }

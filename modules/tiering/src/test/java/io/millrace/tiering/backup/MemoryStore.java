@@ -10,6 +10,7 @@ import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;
 import java.nio.ByteBuffer;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -18,6 +19,9 @@ import java.util.function.UnaryOperator;
 public final class MemoryStore implements ObjectStore {
 
     public final TreeMap<String, byte[]> objects = new TreeMap<>();
+
+    /// The folders that are listed, with or without objects.
+    final TreeSet<String> directories = new TreeSet<>();
 
     /// Changes what a PUT stores.
     UnaryOperator<byte[]> onPut = bytes -> bytes;
@@ -67,7 +71,8 @@ public final class MemoryStore implements ObjectStore {
 
     @Override
     public Task<Listing> listFolders(String prefix, String after, Executor loop) {
-        throw new AssertionError("backups list no folders");
+        var folders = directories.stream().filter(key -> key.startsWith(prefix)).map(key -> new Listing.Entry(key, 0));
+        return Task.of(new Listing(folders.toList(), false));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.millrace.tiering.garbage.Notes;
 import io.millrace.tiering.garbage.Reading;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,17 @@ class NotesTest {
         var numbers = ByteBuffer.allocate(24).putLong(5).putLong(-1).putLong(2).array();
         var expected = ByteBuffer.allocate(28).putInt(ObjectBody.of(numbers).crc32c());
         assertArrayEquals(expected.put(numbers).array(), store.objects.get(KEY));
+    }
+
+    /// With a hierarchical namespace, Azure keeps a directory when its last blob is deleted.
+    @Test
+    void anEmptyDirectoryIsNoOtherCluster() {
+        var notes = new Notes(store, Runnable::run, "c");
+        store.directories.addAll(List.of("backups/c/", "backups/trial/"));
+        store.objects.put("backups/c/1.backup", new byte[1]);
+        assertEquals(Result.of(false), notes.hasOtherCluster().result().value());
+        store.objects.put("backups/trial/1.backup", new byte[1]);
+        assertEquals(Result.of(true), notes.hasOtherCluster().result().value());
     }
 
     @Test
