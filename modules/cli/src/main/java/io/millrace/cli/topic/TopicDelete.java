@@ -22,7 +22,6 @@ import io.millrace.client.topic.DeleteTopics;
 import io.millrace.client.topic.EraseTopics;
 import io.millrace.client.topic.TopicDeletion;
 import io.millrace.client.topic.TopicMetadata;
-import io.millrace.client.topic.ViewDefinition;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
 import java.io.IOException;
@@ -105,7 +104,7 @@ final class TopicDelete extends AdminCommand {
             else if (!ifExists && !existing.contains(name))
                 throw TopicQueries.notFound(name, TopicQueries.topicNames(kafka()));
         }
-        return TopicDeletion.of(DeleteTopics.of(topics), ViewDefinition.all(kafka()), erased);
+        return TopicDeletion.of(kafka(), DeleteTopics.of(topics), erased);
     }
 
     /// Asks a user at a terminal again if the cluster finds only now that the deletion cannot be undone.

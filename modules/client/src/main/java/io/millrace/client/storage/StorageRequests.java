@@ -65,6 +65,16 @@ public final class StorageRequests {
         }
     }
 
+    /// Whether the dry run of an erasure shows that the cluster has no store. False after any other refusal.
+    public boolean lacksStore(String topic) throws IOException, InterruptedException {
+        try {
+            require(kafka.nodeId(), new StorageQuery.Erase(topic, true));
+            return false;
+        } catch (ClientException e) {
+            return e.is(Errors.INVALID_CONFIG);
+        }
+    }
+
     /// The backups in the store.
     public StorageAnswer.BackupList backups() throws IOException, InterruptedException {
         return (StorageAnswer.BackupList) require(kafka.nodeId(), new StorageQuery.ListBackups());

@@ -6,6 +6,7 @@ import io.millrace.client.FieldNames;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
+import io.millrace.client.storage.StorageRequests;
 import io.millrace.metadata.image.TopicNameRules;
 import java.io.IOException;
 import java.time.Instant;
@@ -22,12 +23,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param views  the other views of the topics, by name
 /// @param erased the names whose deleted topics are then erased from the object store
-public record TopicDeletion(DeleteTopics step, SortedMap<String, ViewDefinition> views, List<String> erased) {
+/// @param notErased the names that were to be erased, in a cluster without an object store
+public record TopicDeletion(
+        DeleteTopics step, SortedMap<String, ViewDefinition> views, List<String> erased, List<String> notErased) {
 
-    /// @param allViews those of the cluster
     /// @throws ClientException if a topic cannot be erased
-    public static TopicDeletion of(DeleteTopics step, SortedMap<String, ViewDefinition> allViews, List<String> erased)
-            throws ClientException {
+    public static TopicDeletion of(RequestSender kafka, DeleteTopics step, List<String> erased)
+            throws IOException, InterruptedException {
+        var allViews = ViewDefinition.all(kafka);
         for (var name : erased) {
             var view = allViews.get(name);
             if (view != null && !erased.contains(view.source()))
@@ -43,10 +46,10 @@ public record TopicDeletion(DeleteTopics step, SortedMap<String, ViewDefinition>
         views.entrySet()
                 .removeIf(view -> step.ids().containsKey(view.getKey())
                         || !step.ids().containsKey(view.getValue().source()));
-        return new TopicDeletion(
-                step,
-                views,
-                erased.stream().filter(name -> !allViews.containsKey(name)).toList());
+        var topics = erased.stream().filter(name -> !allViews.containsKey(name)).toList();
+        return !topics.isEmpty() && new StorageRequests(kafka).lacksStore(topics.getFirst())
+                ? new TopicDeletion(step, views, List.of(), topics)
+                : new TopicDeletion(step, views, topics, List.of());
     }
 
     /// Only erases the deleted topics that had these names. A topic that has such a name now stays.
@@ -60,7 +63,7 @@ public record TopicDeletion(DeleteTopics step, SortedMap<String, ViewDefinition>
             else if (!ifExists)
                 throw conflict(notInStore(name), "check the name, and the store: millrace storage status");
         }
-        return new TopicDeletion(DeleteTopics.of(List.of()), new TreeMap<>(), erased);
+        return new TopicDeletion(DeleteTopics.of(List.of()), new TreeMap<>(), erased, List.of());
     }
 
     private static String notInStore(String name) {
@@ -89,6 +92,7 @@ public record TopicDeletion(DeleteTopics step, SortedMap<String, ViewDefinition>
         var deleted =
                 Stream.concat(step.topics().stream(), views.keySet().stream()).toList();
         var warnings = new ArrayList<String>();
+        for (var name : notErased) warnings.add(notInStore(name));
         if (erased.isEmpty() && !deleted.isEmpty()) {
             var keptUntil = (acceptsNoUndo ? step : step.ifUndoable()).run(kafka, warnings::add);
             return new Result(deleted, keptUntil, List.of(), warnings);

@@ -16,7 +16,6 @@ import io.millrace.client.topic.EraseTopics;
 import io.millrace.client.topic.PurgeDelayedRecords;
 import io.millrace.client.topic.TopicDeletion;
 import io.millrace.client.topic.TopicMetadata;
-import io.millrace.client.topic.ViewDefinition;
 import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
@@ -87,7 +86,7 @@ public final class TopicChangeRoutes {
             throw new ClientException(new Failure.Conflict(
                     "topic %s does not have the id %s; nothing was deleted".formatted(name, wantedId),
                     "it may have been created again: look at it before you delete it"));
-        return TopicDeletion.of(step, ViewDefinition.all(kafka), erases ? List.of(name) : List.of());
+        return TopicDeletion.of(kafka, step, erases ? List.of(name) : List.of());
     }
 
     /// `DELETE topics/{topic}/messages`: the plan of `topic delete-records --before latest`.
