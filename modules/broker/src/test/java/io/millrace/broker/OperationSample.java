@@ -150,7 +150,14 @@ record OperationSample<Q, A>(
         var plan = new BalancePlan(true, 1_000, List.of(), List.of("node 2 is down"));
         var ben = new Client("User:ben", "", Set.of("Group:a"));
         var refused = new AccessStateOperation.RefusedClient("User:ben", "app", "10.0.0.1", List.of("read topic a"));
-        var open = new AccessStateOperation.State(Authorizer.UNSET, false, false, true, true, List.of(refused), true);
+        var open = new AccessStateOperation.State(
+                Authorizer.UNSET,
+                false,
+                false,
+                new AccessStateOperation.LoginKinds(true, false, true),
+                true,
+                List.of(refused),
+                true);
         var cut = ByteBuffer.wrap(new byte[] {1, 2, 3});
         return List.of(
                 forClients(BALANCE_PLAN, new PlanRequest.EmptyNode(1, "any"), plan, DESCRIBE_CLUSTER),

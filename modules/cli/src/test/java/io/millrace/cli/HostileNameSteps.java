@@ -113,7 +113,7 @@ public final class HostileNameSteps {
             user password --password-file $F/password -- $N
             + acl allow --group=$N ann consumer topic $T
             acl allow -- $N read topic $T
-            acl deny -- $N write group $N
+            acl deny -- $N delete group $N
             + acl list
             acl enable --dry-run
             acl check -- $N read group $N

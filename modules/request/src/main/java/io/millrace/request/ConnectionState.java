@@ -123,6 +123,11 @@ public final class ConnectionState {
         return login != null && login.isStoredUser();
     }
 
+    /// Whether the client has logged in through an identity provider.
+    public boolean isProviderUser() {
+        return login != null && login.isProviderUser();
+    }
+
     /// The console session with which the client has logged in, if any.
     public @Nullable Uuid consoleSession() {
         return login == null ? null : login.consoleSession();

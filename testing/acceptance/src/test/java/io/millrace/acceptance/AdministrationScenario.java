@@ -266,10 +266,10 @@ class AdministrationScenario {
         broker.createUser("leaver");
         broker.run("acl allow leaver tenant leaver.");
         var operator = new LinkOperator(broker.process.bootstrap());
-        assertFalse(operator.type("user delete leaver --dry-run").exits(0).err().contains("ACL"));
-        broker.run("acl allow leaver write topic pay");
+        assertFalse(operator.type("user delete leaver --dry-run").exits(0).err().contains("will stay"));
+        broker.run("acl deny leaver write topic pay");
         var err = operator.type("user delete leaver --yes").exits(0).err();
-        LinkOperator.assertShows(err, "1 ACL of leaver will stay", "acl list --user leaver");
+        LinkOperator.assertShows(err, "1 denial of leaver will stay", "acl list --user leaver");
     }
 
     @Test

@@ -60,6 +60,7 @@ class ClosedByDefaultScenario {
         createUser(first, "billing");
         assertEquals(403, statusOfRead(first, "billing"));
         assertFalse(run(first, "status").out().contains("every user"));
+        permissionsDoWhatTheySay(first);
 
         var second = start(
                 "second",
@@ -82,6 +83,60 @@ class ClosedByDefaultScenario {
         Millrace.run(local, "user", "create", "admin", "--password-file", passwordFile());
         open.stop();
         assertEquals(200, statusOfRead(launch(second, network(second.port())), "admin"));
+    }
+
+    private void permissionsDoWhatTheySay(Node node) throws Exception {
+        createUser(node, "anna");
+        run(node, "acl", "allow", "anna", "read", "topic", "salaries").exits(0);
+        run(node, "acl", "deny", "anna", "write", "topic", "salaries").exits(0);
+        run(node, "user", "delete", "anna", "--yes").exits(0);
+        createUser(node, "anna");
+        assertEquals(403, statusOfRead(node, "anna"));
+        var denials = run(node, "acl", "list").exits(0).out();
+        assertTrue(denials.contains("write") && !denials.contains("read"), denials);
+
+        run(node, "acl", "allow", "anna", "tenant", "acmecorp.").exits(0);
+        var acls = run(node, "acl", "list").out();
+        assertRefused(
+                "topics of User:anna",
+                run(node, "user", "create", "acme", "--prefix", "acme", "--password-file", passwordFile()));
+        assertRefused("topics of User:billing", run(node, "acl", "allow", "billing", "tenant", "acmecorp.dev."));
+        assertRefused("nested: true", apply(node, "acls: [{user: billing, allow: tenant, resource: acme}]"));
+        assertRefused("authorizer.groups.claim", run(node, "acl", "deny", "Group:x", "read", "topic", "salaries"));
+        assertRefused("never matches", run(node, "acl", "deny", "anna", "read", "topic", "*.secret"));
+        assertRefused("no user annna", run(node, "acl", "deny", "annna", "read", "topic", "salaries"));
+        assertRefused("no user annna", apply(node, "acls: [{user: annna, deny: read, resource: topic salaries}]"));
+        for (var name : List.of("team:a", "bob ", " ", "*"))
+            assertRefused("name", run(node, "user", "create", name, "--password-file", passwordFile()));
+        assertRefused("colon", apply(node, "users: [{name: 'team:a', password-file: password}]"));
+        assertEquals(acls, run(node, "acl", "list").out());
+        assertEquals(
+                3,
+                run(node, "user", "list")
+                        .out()
+                        .lines()
+                        .filter(line -> line.contains("SCRAM"))
+                        .count());
+
+        run(node, "acl", "allow", "billing", "tenant", "acme", "--nested").exits(0);
+        apply(
+                        node,
+                        "users: [{name: cleo, password-file: password}]\nacls: [{user: cleo, deny: read, resource: topic salaries}]")
+                .exits(0);
+        apply(node, "users: [{name: billing}]", "--prune", "--yes").exits(0);
+        assertFalse(run(node, "acl", "list").out().contains("acmecorp."));
+    }
+
+    private static void assertRefused(String reason, CliRun run) {
+        assertTrue(run.exitCode() != 0 && run.err().contains(reason), run.toString());
+    }
+
+    private CliRun apply(Node node, String contents, String... options) throws IOException {
+        var file = Files.writeString(directory.resolve("cluster.yaml"), contents);
+        return run(
+                node,
+                Stream.concat(Stream.of("apply", "-f", "" + file), Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     @Test

@@ -408,6 +408,29 @@ class ConsoleScenario {
         }
     }
 
+    @Test
+    void anAdministratorClosesAnOpenCluster() {
+        var settings = Map.of(
+                "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,DETOUR:SASL_PLAINTEXT",
+                "super.users", "User:ANONYMOUS",
+                "http.anonymous.ok", "true");
+        int logins = Ports.free();
+        try (var broker = BrokerProcess.start(settings, new BrokerSetup.Detour(logins, logins))) {
+            var api = HttpApi.of(broker);
+            api.expect(201, "POST", "users", "{\"name\": \"ada\", \"password\": \"first password\"}");
+            var ada = api.as("ada", "first password");
+            ada.get("users");
+            open(broker, "#/users");
+            browser.awaitText("#banner", "Every user may do everything");
+            browser.clickText("Add permissions first");
+            browser.awaitText("main", "These permissions have no effect yet");
+            browser.clickText("Turn access control on");
+            browser.awaitText("dialog", "User:ada");
+            browser.clickText("Turn on");
+            Await.until("ada is refused", () -> ada.send("GET", "users", "").status() == 403);
+        }
+    }
+
     private static void allow(HttpApi api, String operation, String type, String name) {
         api.expect(201, "POST", "acls", """
             {"principal": "User:ada", "permission": "allow", "operation": "%s", "resource_type": "%s", \

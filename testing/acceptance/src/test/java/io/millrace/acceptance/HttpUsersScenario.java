@@ -59,7 +59,7 @@ class HttpUsersScenario {
             assertEquals(0, admin.get("acls").at("/acls").size());
             admin.expect(200, "DELETE", "users/billing", "");
             admin.expect(404, "DELETE", "users/billing", "");
-            aclsOutliveTheirUserUnlessAsked(admin);
+            onlyDenialsOutliveTheirUser(admin);
             anAdministratorCannotDeleteItselfHalfway(broker, admin);
         }
     }
@@ -69,20 +69,23 @@ class HttpUsersScenario {
         broker.run("acl", "allow", "ops", "administrator");
         var acls = admin.get("acls");
         admin.as("ops", "a long password").expect(400, "DELETE", "users/ops?delete_acls=true", "");
+        admin.as("ops", "a long password").expect(400, "DELETE", "users/ops", "");
+        admin.expect(400, "POST", "users", "{\"name\": \"team:a\", \"password\": \"a long password\"}");
+        admin.expect(400, "POST", "acls", ACL.replace("allow", "deny").replace("orders", "*.secret"));
+        admin.expect(409, "POST", "acls", ACL.replace("allow", "deny").replace("User:billing", "Group:x"));
         assertEquals(acls, admin.get("acls"));
     }
 
-    private static void aclsOutliveTheirUserUnlessAsked(HttpApi admin) {
-        for (var type : List.of("topic", "group", "transactional_id"))
-            admin.expect(201, "POST", "acls", ACL.replace("read", "all").replace("topic", type));
-        admin.expect(201, "POST", "acls", ACL.replace("allow", "deny"));
-        var own = admin.get("acls").get("acls");
+    private static void onlyDenialsOutliveTheirUser(HttpApi admin) {
         admin.expect(201, "POST", "acls", ACL.replace("billing", "*"));
         for (boolean deletesAcls : List.of(false, true)) {
             admin.expect(201, "POST", "users", "{\"name\": \"billing\", \"password\": \"third password\"}");
+            for (var type : List.of("topic", "group", "transactional_id"))
+                admin.expect(201, "POST", "acls", ACL.replace("read", "all").replace("topic", type));
+            admin.expect(201, "POST", "acls", ACL.replace("allow", "deny"));
             var deleted = admin.expect(200, "DELETE", "users/billing" + (deletesAcls ? "?delete_acls=true" : ""), "");
-            assertEquals(deletesAcls ? 1 : 5, admin.get("acls").get("acls").size());
-            assertEquals(own, deleted.get("acls"));
+            assertEquals(deletesAcls ? 1 : 2, admin.get("acls").get("acls").size());
+            assertEquals(4, deleted.get("acls").size());
             assertEquals(deletesAcls, deleted.get("acls_deleted").asBoolean());
         }
     }

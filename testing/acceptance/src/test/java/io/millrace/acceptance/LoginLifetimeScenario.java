@@ -28,6 +28,8 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateDelegationTokenOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -359,9 +361,17 @@ class LoginLifetimeScenario {
             return awaitLogin(name, LoginCluster.PASSWORD, mechanism);
         }
 
-        private void deleteUser() {
-            if (login == Login.LISTENER_USER) setListenerUser(name, null);
-            else cluster.admin.expect(200, "DELETE", "users/" + name, "");
+        /// Kafka's request leaves the user's ACLs, so only the end of the login can refuse a client.
+        private void deleteUser() throws Exception {
+            if (login == Login.LISTENER_USER) {
+                setListenerUser(name, null);
+                return;
+            }
+            try (var admin = Admin.create(root().kafka())) {
+                var deletion = new UserScramCredentialDeletion(name, ScramMechanism.SCRAM_SHA_512);
+                TestTopics.get(
+                        admin.alterUserScramCredentials(List.of(deletion)).all());
+            }
         }
 
         /// As soon as a node accepts the new password, it refuses the old login.

@@ -170,10 +170,17 @@ class SingleSignOnScenario {
     }
 
     @Test
-    void passwordsStillWork() throws Exception {
+    void passwordsStillWorkAndTheProviderCannotNameTheirUsers() throws Exception {
         var admin = application(cluster.httpPorts.getFirst(), "admins");
         admin.expect(201, "POST", "users", "{\"name\": \"carl\", \"password\": \"carl-secret\"}");
         admin.as("carl", "carl-secret").get("topics");
+
+        browser.open(URI.create("about:blank"));
+        browser.open(cluster.balancer.uri("#/topics"));
+        browser.clickText(SIGN_ON);
+        browser.type("input[name=person]", "admin");
+        browser.clickText("Continue");
+        browser.awaitText("dialog", "belongs to a user of the cluster");
     }
 
     @Test
@@ -185,8 +192,8 @@ class SingleSignOnScenario {
     @Test
     @Order(Integer.MAX_VALUE - 1)
     void aLogoutWithoutAQuorumSaysSoAndCanBeRepeated() throws Exception {
-        cluster.provider.setGroups("carl", "staff");
-        logIn("carl", "#/topics");
+        cluster.provider.setGroups("fred", "staff");
+        logIn("fred", "#/topics");
         cluster.killFirstNode();
         browser.clickText("Log out");
         browser.awaitText("dialog", "could not record the logout");
@@ -208,6 +215,14 @@ class SingleSignOnScenario {
         browser.awaitText("dialog", "logged out here, but not at the identity provider");
         browser.clickText(SIGN_ON);
         browser.awaitText("dialog .error", "no connection");
+    }
+
+    @Test
+    void aDelegationTokenOfAProvidersUserCannotBeRenewedBeyondItsFirstDay() throws Exception {
+        for (int port : cluster.httpPorts) {
+            var token = application(port, "staff").expect(201, "POST", "tokens", "");
+            assertEquals(token.required("expires"), token.required("renewable_until"));
+        }
     }
 
     private static CliRun run(String command) {

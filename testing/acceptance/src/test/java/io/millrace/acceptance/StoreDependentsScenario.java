@@ -169,7 +169,7 @@ class StoreDependentsScenario {
     }
 
     @Test
-    void uploadedRecordsCanBeReadAtOnceAfterARecovery() throws IOException {
+    void aRecoveryHasTheUploadedRecordsAtOnceAndNoDeletedUser() throws IOException {
         var survivor = start("--object-store", url, "--token", TOKEN, "--new-cluster");
         var second = start("--object-store", url, "--token", TOKEN, "--join", survivor.clusterAddress());
         var third = start("--object-store", url, "--token", TOKEN, "--join", survivor.clusterAddress());
@@ -185,8 +185,12 @@ class StoreDependentsScenario {
         }
         survivor.run("topic", "create", "orders");
         survivor.run("produce", "orders", "known");
+        var password = Files.writeString(directory.resolve("password"), "correct-horse");
+        for (var user : List.of("leaver", "stayer"))
+            survivor.run("user", "create", user, "--password-file", "" + password);
         survivor.process().kill9();
         second.run("produce", "orders", "missed");
+        second.run("user", "delete", "leaver", "--yes");
         second.run("storage", "flush");
         second.close();
         third.close();
@@ -206,6 +210,8 @@ class StoreDependentsScenario {
         });
 
         assertEquals(List.of("known", "missed"), survivor.awaitReady().values("orders"));
+        var users = survivor.run("user", "list").toString();
+        assertTrue(users.contains("stayer") && !users.contains("leaver"), users);
     }
 
     private BrokerProcess restore(Path store) throws IOException {

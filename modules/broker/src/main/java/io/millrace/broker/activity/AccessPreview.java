@@ -1,13 +1,12 @@
 package io.millrace.broker.activity;
 
+import io.millrace.broker.security.Logins;
+import io.millrace.client.operation.AccessStateOperation.LoginKinds;
 import io.millrace.client.operation.AccessStateOperation.RefusedClient;
 import io.millrace.client.operation.AccessStateOperation.State;
-import io.millrace.config.ConfigValues;
-import io.millrace.config.OidcSettings;
-import io.millrace.config.TlsSettings;
+import io.millrace.config.AccessSettings;
 import io.millrace.metadata.image.AccessControlMode;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.metadata.rights.EffectiveRights;
 import io.millrace.model.Promise;
@@ -17,7 +16,6 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.activity.ClientReport;
-import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.replica.context.ShardContext;
@@ -61,27 +59,20 @@ public record AccessPreview(
                     policy.authorizer(),
                     isEnforced,
                     image.accessControl().mode().isEnforced(),
-                    hasLogins(image),
+                    loginKinds(image),
                     admitsSender,
                     clients.stream().limit(MAX_CLIENTS).toList(),
                     clients.size() <= MAX_CLIENTS && loops.stream().allMatch(OfLoop::isComplete)));
         });
     }
 
-    private boolean hasLogins(ClusterImage image) {
+    private LoginKinds loginKinds(ClusterImage image) {
         var values = configs.serverValues(image);
-        return OidcSettings.isEnabled(values)
-                || image.nodes().stream()
-                        .flatMap(each -> each.endpoints().stream())
-                        .anyMatch(endpoint -> hasLogin(endpoint, values));
-    }
-
-    private static boolean hasLogin(Endpoint endpoint, ConfigValues values) {
-        if (endpoint.listener().equals(PeerAddresses.LISTENER)) return false;
-        return endpoint.protocol().startsWith("SASL_")
-                || (endpoint.protocol().equals("SSL")
-                        && !TlsSettings.get(values, endpoint.listener(), TlsSettings.CLIENT_AUTH)
-                                .equals("none"));
+        var logins = new Logins(image, values);
+        return new LoginKinds(
+                logins.exist(),
+                logins.areOnlyStoredUsers(),
+                !values.get(AccessSettings.GROUPS_CLAIM).isEmpty());
     }
 
     private OfLoop ofLoop(Shard shard, AccessRules rules, ClusterImage image) {

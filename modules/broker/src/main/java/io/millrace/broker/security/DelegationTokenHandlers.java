@@ -93,9 +93,11 @@ public final class DelegationTokenHandlers {
         var renewers = request.renewers().stream()
                 .map(renewer -> new KafkaPrincipal(renewer.principalType(), renewer.principalName()).toString())
                 .toList();
-        var lifetime = new TokenLifetime(
-                limited(request.maxLifetimeMs(), setting(context, DelegationTokenSettings.MAX_LIFETIME)),
-                setting(context, DelegationTokenSettings.EXPIRY_TIME));
+        long initialMs = setting(context, DelegationTokenSettings.EXPIRY_TIME);
+        long maxMs = limited(request.maxLifetimeMs(), setting(context, DelegationTokenSettings.MAX_LIFETIME));
+        // the cluster does not learn that a provider has disabled a user, so nobody may prolong the tokens of that user
+        if (context.connectionState().isProviderUser() && owner.equals(client)) maxMs = Math.min(maxMs, initialMs);
+        var lifetime = new TokenLifetime(maxMs, initialMs);
         boolean isStoredUser = context.connectionState().isStoredUser();
         var command = new CreateDelegationToken(
                 newIds.get(), client.toString(), isStoredUser, owner.toString(), renewers, lifetime);

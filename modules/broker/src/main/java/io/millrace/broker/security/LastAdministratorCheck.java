@@ -13,7 +13,6 @@ import io.millrace.model.access.AclSet;
 import io.millrace.model.access.Client;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
-import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.request.EffectiveConfig;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -80,20 +79,14 @@ public final class LastAdministratorCheck {
     /// Whether a client can log in with a password. PLAIN accepts the passwords of all mechanisms.
     private Predicate<ScramUser> usablePasswords(ClusterImage image) {
         var enabled = new HashSet<String>();
-        for (var listener : loginListeners(image))
+        for (var listener : logins(image).saslListeners())
             enabled.addAll(TlsSettings.get(configs.serverValues(image), listener, SaslSettings.MECHANISMS));
         boolean acceptsAll = enabled.isEmpty() || enabled.contains(SaslSettings.PLAIN);
         return password -> acceptsAll || enabled.contains(password.mechanism());
     }
 
-    /// The names of the listeners on which clients log in.
-    private static Set<String> loginListeners(ClusterImage image) {
-        var listeners = new LinkedHashSet<String>();
-        for (var node : image.nodes())
-            for (var endpoint : node.endpoints())
-                if (isForClients(endpoint) && endpoint.protocol().startsWith("SASL_"))
-                    listeners.add(endpoint.listener());
-        return listeners;
+    private Logins logins(ClusterImage image) {
+        return new Logins(image, configs.serverValues(image));
     }
 
     /// @param deleted the passwords that do not count
@@ -122,12 +115,10 @@ public final class LastAdministratorCheck {
     /// The principals of clients that connect without a password in the metadata. Which of those with a
     /// certificate or a token exist is not known: they count if a setting or an ACL names them.
     private Stream<String> otherPrincipals(ClusterImage image, AclSet acls) {
-        var protocols = new HashSet<String>();
-        for (var node : image.nodes())
-            for (var endpoint : node.endpoints()) if (isForClients(endpoint)) protocols.add(endpoint.protocol());
+        var protocols = logins(image).endpoints().map(Endpoint::protocol).toList();
         boolean hasAnonymous = protocols.contains("PLAINTEXT") || protocols.contains("SSL");
         var anonymous = hasAnonymous ? Stream.of(KafkaPrincipal.ANONYMOUS.toString()) : Stream.<String>of();
-        if (!protocols.contains("SSL") && !hasLoginsWithoutMetadata(image)) return anonymous;
+        if (!protocols.contains("SSL") && !logins(image).existWithoutMetadata()) return anonymous;
         var rules = policy.rules(image);
         var superUsers = rules == null ? Set.<String>of() : rules.superUsers();
         var inAcls = acls.ofType(ResourceType.CLUSTER).stream().map(Acl::principal);
@@ -136,21 +127,5 @@ public final class LastAdministratorCheck {
         return Stream.of(anonymous, Stream.of(Acl.ANYONE), superUsers.stream(), inAcls)
                 .flatMap(principals -> principals)
                 .filter(principal -> readsGroups || !principal.startsWith(Client.GROUP_PREFIX));
-    }
-
-    private static boolean isForClients(Endpoint endpoint) {
-        return !endpoint.listener().equals(PeerAddresses.LISTENER);
-    }
-
-    /// Whether clients can log in with a token, a ticket, or as a user in the settings of a listener of this node.
-    private boolean hasLoginsWithoutMetadata(ClusterImage image) {
-        var values = configs.serverValues(image);
-        for (var listener : loginListeners(image)) {
-            List<String> mechanisms = TlsSettings.get(values, listener, SaslSettings.MECHANISMS);
-            if (mechanisms.contains(SaslSettings.OAUTHBEARER)
-                    || mechanisms.contains(SaslSettings.GSSAPI)
-                    || !SaslSettings.plainLoginModule(values, listener).isEmpty()) return true;
-        }
-        return false;
     }
 }

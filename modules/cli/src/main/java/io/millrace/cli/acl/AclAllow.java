@@ -33,6 +33,9 @@ final class AclAllow extends AdminCommand {
     private List<Acl> acls = List.of();
 
     @Mixin
+    private final NestedOption nested = new NestedOption();
+
+    @Mixin
     private final DryRun dryRun = new DryRun();
 
     @Override
@@ -42,6 +45,8 @@ final class AclAllow extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
+        if ("tenant".equals(arguments.right))
+            nested.check(kafka(), arguments.user, acls.getFirst().resources().name());
         return AclCreation.run(this, dryRun, new TypedAcls(acls), false, arguments.removalCommand());
     }
 }

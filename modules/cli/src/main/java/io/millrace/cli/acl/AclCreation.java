@@ -33,7 +33,7 @@ final class AclCreation {
     /// @param undo the command that removes the ACLs
     static int run(AdminCommand command, DryRun dryRun, TypedAcls typed, boolean mayLockOut, String undo)
             throws Exception {
-        if (!dryRun.run(command, typed.plan(mayLockOut))) return ExitCode.OK;
+        if (!dryRun.run(command, typed.plan(command.kafka(), mayLockOut))) return ExitCode.OK;
         var acls = typed.all();
         var warnings = new ArrayList<>(unknownNames(command.kafka(), acls, undo));
         try {

@@ -8,6 +8,7 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
 import io.millrace.client.security.Acls;
+import io.millrace.client.security.TenantRights;
 import io.millrace.client.security.TypedAcls;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ResourcePattern;
@@ -16,6 +17,7 @@ import io.millrace.model.owner.OwnedObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,7 +35,7 @@ final class AclSection implements Section {
         this.files = files;
         for (var entry : files.entries("acls")) {
             var acls = new TypedAcls(read(entry));
-            // scripts may rely on the acceptance of files without an owner
+            // an export has no owner, and may have such an ACL from another tool; it is refused only if it is new
             if (!files.ownerOf(entry).isEmpty() && !acls.problems().isEmpty())
                 throw entry.invalid(acls.problems().getFirst());
             entries.put(entry, acls);
@@ -42,7 +44,7 @@ final class AclSection implements Section {
     }
 
     static List<Acl> read(Entry entry) throws CommandException {
-        entry.allow(List.of("user", "allow", "deny", "resource", "prefix", "group", "host"));
+        entry.allow(List.of("user", "allow", "deny", "resource", "prefix", "group", "host", "nested"));
         if (entry.has("allow") == entry.has("deny")) throw entry.invalid("an ACL has either allow or deny");
         var permission = entry.has("allow") ? Acl.Permission.ALLOW : Acl.Permission.DENY;
         var user = entry.required("user");
@@ -81,12 +83,37 @@ final class AclSection implements Section {
             Acls.read(changes.kafka()).forEach(missing::remove);
             return missing.isEmpty() ? Plan.of() : Plan.of(new Acls.Create(List.copyOf(missing), false));
         });
+        var all = new LinkedHashSet<>(wanted);
+        all.addAll(Acls.readIfEnabled(changes.kafka()));
         for (var entry : entries.entrySet()) {
+            if (entry.getValue().all().stream().anyMatch(missing::contains))
+                changes.add(entry.getKey(), () -> check(changes.kafka(), entry.getKey(), entry.getValue(), all));
             for (var warning : entry.getValue().warnings())
                 changes.warn(entry.getKey().place() + ": " + warning);
             for (var acl : entry.getValue().all())
                 changes.claims().declare(entry.getKey(), OwnedObject.acl(acl), !missing.contains(acl), Set.of());
         }
+    }
+
+    /// Refuses a new entry that would not do what it says. Returns an empty plan.
+    ///
+    /// @param all the ACLs of the cluster and of the files
+    private Plan check(RequestSender kafka, Entry entry, TypedAcls acls, Set<Acl> all) throws Exception {
+        var users = new HashSet<String>();
+        for (var user : files.entries("users")) users.add(user.required("name"));
+        acls.requireEffect(kafka, users);
+        if (entry.has("allow") && entry.texts("allow").contains("tenant") && !Boolean.TRUE.equals(entry.flag("nested")))
+            TenantRights.requireApart(
+                    entry.required("user"),
+                    AclArguments.parsePrefix(entry.required("resource")),
+                    all,
+                    "add nested: true");
+        return Plan.of();
+    }
+
+    /// Whether the files have this ACL.
+    boolean declares(Acl acl) {
+        return wanted.contains(acl);
     }
 
     @Override

@@ -76,7 +76,7 @@ public final class Apply extends AdminCommand {
     /// and permissions before passwords.
     private Planned plan(AppliedFiles files, @Nullable RegistryConnection schemas) throws Exception {
         var acls = new AclSection(files);
-        var users = new UserSection(files, context().environment(), new PasswordCheck(admin()));
+        var users = new UserSection(files, acls, context().environment(), new PasswordCheck(admin()));
         var sections = new ArrayList<Section>();
         if (schemas != null) sections.add(new SchemaSection(files, schemas));
         sections.addAll(List.of(new QuotaSection(files), new TopicSection(files), acls, users));

@@ -32,12 +32,15 @@ final class UserSection implements Section {
             Entry entry, String name, @Nullable String password) {}
 
     private final AppliedFiles files;
+    private final AclSection declaredAcls;
     private final PasswordCheck passwordCheck;
     private final Map<String, Wanted> wanted = new LinkedHashMap<>();
 
-    UserSection(AppliedFiles files, Map<String, String> environment, PasswordCheck passwordCheck)
+    UserSection(
+            AppliedFiles files, AclSection declaredAcls, Map<String, String> environment, PasswordCheck passwordCheck)
             throws CommandException {
         this.files = files;
+        this.declaredAcls = declaredAcls;
         this.passwordCheck = passwordCheck;
         for (var entry : files.entries("users")) {
             if (entry.has("password"))
@@ -114,17 +117,28 @@ final class UserSection implements Section {
         for (var name : users.mechanisms().keySet()) {
             var user = OwnedObject.user(name);
             if (wanted.containsKey(name) || !claims.mayPrune("users", user)) continue;
-            // the list `acls` decides about the permissions of tenants, too
-            var ofSameOwner = files.has("acls")
-                    ? List.<Acl>of()
-                    : acls.stream()
-                            .filter(acl -> acl.principal().equals("User:" + name)
-                                    && claims.ownerOf(OwnedObject.acl(acl)).equals(claims.ownerOf(user)))
-                            .toList();
-            if (changes.kafka().user().equals("User:" + name))
-                changes.warn("user %s stays: it runs this command".formatted(name));
-            else changes.prune(List.of(user), users.delete(name, ofSameOwner, false));
+            var self = changes.kafka().user();
+            if (self.equals("User:" + name)) changes.warn("user %s stays: it runs this command".formatted(name));
+            else
+                changes.prune(List.of(user), users.delete(name, permissionsToDelete(changes, name, acls), self, false));
         }
+    }
+
+    /// A permission that a file declares stays, because the next run of that file would add it again. The list `acls`
+    /// prunes the permissions of its own owner itself.
+    private List<Acl> permissionsToDelete(Changes changes, String user, List<Acl> acls) {
+        var claims = changes.claims();
+        var deleted = new ArrayList<Acl>();
+        for (var acl : acls) {
+            if (!acl.isAllowing() || !acl.principal().equals("User:" + user)) continue;
+            var owner = claims.ownerOf(OwnedObject.acl(acl));
+            boolean isDeclared = declaredAcls.declares(acl);
+            if (!isDeclared && claims.mayPrune("acls", OwnedObject.acl(acl))) continue;
+            if (isDeclared || !(owner.isEmpty() || owner.equals(claims.ownerOf(OwnedObject.user(user)))))
+                changes.warn("'%s' stays for a new user of that name: a cluster file declares it".formatted(acl));
+            else deleted.add(acl);
+        }
+        return deleted;
     }
 
     /// Each user gets a variable of its own, also if names differ only in case or punctuation.

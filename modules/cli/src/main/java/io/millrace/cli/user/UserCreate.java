@@ -1,6 +1,7 @@
 package io.millrace.cli.user;
 
 import io.millrace.cli.acl.AclArguments;
+import io.millrace.cli.acl.NestedOption;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
@@ -47,10 +48,15 @@ final class UserCreate extends AdminCommand {
     private @Nullable Long diskLimit;
 
     @Mixin
+    private final NestedOption nested = new NestedOption();
+
+    @Mixin
     private final DryRun dryRun = new DryRun();
 
     @Override
     public void validate() throws CommandException {
+        var problem = Users.problemOfName(name);
+        if (problem.isPresent()) throw CommandException.usage(problem.get());
         if (prefix != null) prefix = AclArguments.parsePrefix(prefix);
         else if (diskLimit != null) throw CommandException.usage("--disk-limit needs a --prefix");
     }
@@ -60,6 +66,7 @@ final class UserCreate extends AdminCommand {
         var users = Users.read(kafka(), name);
         var tenant = prefix == null ? null : new Users.Tenant(prefix, diskLimit);
         users.requireFree(name, tenant);
+        if (prefix != null) nested.check(kafka(), name, prefix);
         if (!dryRun.run(this, users.create(name, password.read(context(), name), tenant))) return ExitCode.OK;
         if (json) {
             print(Json.object("created", name, "prefix", prefix, "diskLimit", diskLimit));

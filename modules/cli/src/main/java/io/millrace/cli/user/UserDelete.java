@@ -10,12 +10,9 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.LastAdministratorOption;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.security.Acls;
-import io.millrace.client.security.TenantRights;
 import io.millrace.client.security.Users;
 import io.millrace.json.Json;
 import io.millrace.model.access.Acl;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +24,7 @@ import picocli.CommandLine.Parameters;
         description = "Delete a user. Its connections are closed within 5 seconds.",
         footer = {
             "",
-            "Its permissions for a prefix end, too; the topics and other ACLs stay.",
+            "Its permissions and delegation tokens are deleted too. Its denials and topics stay.",
             "Asks for confirmation; scripts use --yes.",
             "JSON: {\"deleted\"}"
         })
@@ -49,9 +46,9 @@ final class UserDelete extends AdminCommand {
     public int execute() throws Exception {
         var acls = Acls.readIfEnabled(kafka(), "User:" + name);
         var plan = Users.read(kafka(), name)
-                .delete(name, acls, lastAdministrator.isConfirmed())
+                .delete(name, acls, kafka().user(), lastAdministrator.isConfirmed())
                 .then(new Plan(List.of(), warnings(acls)));
-        var question = "Delete user %s? Its clients cannot log in any more.".formatted(name);
+        var question = "Delete user %s? Its clients cannot log in any more, and its permissions end.".formatted(name);
         if (!dryRun.run(this, plan, confirmation, question)) return ExitCode.OK;
         if (json) print(Json.object("deleted", name));
         else out().println("deleted " + name);
@@ -60,11 +57,9 @@ final class UserDelete extends AdminCommand {
 
     /// @param acls of the user
     private List<String> warnings(List<Acl> acls) {
-        var remaining = new ArrayList<>(acls);
-        for (var prefix : TenantRights.prefixes(remaining).getOrDefault(name, Collections.emptySortedSet()))
-            remaining.removeAll(TenantRights.acls(name, prefix));
+        var remaining = acls.stream().filter(acl -> !acl.isAllowing()).toList();
         if (remaining.isEmpty()) return List.of();
         return List.of("%s of %s will stay, and apply to a new user of that name; see: millrace acl list --user %s"
-                .formatted(CountFormat.format(remaining.size(), "ACL"), name, shellWord(name)));
+                .formatted(CountFormat.format(remaining.size(), "denial"), name, shellWord(name)));
     }
 }

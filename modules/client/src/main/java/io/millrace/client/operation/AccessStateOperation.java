@@ -23,7 +23,6 @@ public final class AccessStateOperation
     /// @param authorizer    what the settings of the node say
     /// @param isEnforced    whether the node limits its clients now
     /// @param isRecorded    whether the metadata says that the cluster has access control
-    /// @param hasLogins     whether clients of the cluster can log in
     /// @param admitsSender  whether the sender may change ACLs once access control is on
     /// @param clients       the connected clients that would be refused something
     /// @param hasAllClients false if the node has more clients than it can record or report
@@ -31,10 +30,15 @@ public final class AccessStateOperation
             Authorizer authorizer,
             boolean isEnforced,
             boolean isRecorded,
-            boolean hasLogins,
+            LoginKinds logins,
             boolean admitsSender,
             List<RefusedClient> clients,
             boolean hasAllClients) {}
+
+    /// @param exist              whether clients of the cluster can log in
+    /// @param areOnlyStoredUsers whether all clients log in, and only with the passwords that the cluster stores
+    /// @param haveGroups         whether the node reads the groups of users from their tokens
+    public record LoginKinds(boolean exist, boolean areOnlyStoredUsers, boolean haveGroups) {}
 
     /// @param missing the permissions that it lacks, such as `write topic bills`; empty if its user has none at all,
     ///                and the client has not shown which it needs
@@ -60,7 +64,9 @@ public final class AccessStateOperation
         out.choice(state.authorizer(), List.of(Authorizer.values()));
         out.flag(state.isEnforced());
         out.flag(state.isRecorded());
-        out.flag(state.hasLogins());
+        out.flag(state.logins().exist());
+        out.flag(state.logins().areOnlyStoredUsers());
+        out.flag(state.logins().haveGroups());
         out.flag(state.admitsSender());
         out.list(state.clients(), client -> {
             out.text(client.principal());
@@ -80,7 +86,7 @@ public final class AccessStateOperation
                         in.choice(List.of(Authorizer.values())),
                         in.flag(),
                         in.flag(),
-                        in.flag(),
+                        new LoginKinds(in.flag(), in.flag(), in.flag()),
                         in.flag(),
                         in.list(() -> new RefusedClient(in.text(), in.text(), in.text(), in.list(in::text))),
                         in.flag()));

@@ -13,6 +13,7 @@ import io.millrace.client.activity.NodeSurvey;
 import io.millrace.client.cluster.ClusterProblem;
 import io.millrace.client.config.ClusterFeatures;
 import io.millrace.client.operation.AccessControlOperation.Action;
+import io.millrace.client.operation.AccessStateOperation.LoginKinds;
 import io.millrace.client.operation.AccessStateOperation.State;
 import io.millrace.client.plan.Cost;
 import io.millrace.client.plan.Effect;
@@ -80,7 +81,7 @@ public final class AccessControl {
     /// @throws UnansweredException if it is unknown whether the cluster is open
     public static Optional<ClusterProblem> findProblem(RequestSender kafka) throws IOException, InterruptedException {
         return ask(kafka, kafka.nodeId(), false)
-                .filter(state -> state.hasLogins() && !state.isEnforced())
+                .filter(state -> state.logins().exist() && !state.isEnforced())
                 .map(state -> new ClusterProblem(
                         ClusterProblem.Kind.NO_ACCESS_CONTROL,
                         "every user may do everything",
@@ -90,6 +91,17 @@ public final class AccessControl {
                                         ? "restart the nodes without their empty authorizer.class.name, and then: "
                                                 + "millrace acl enable"
                                         : "see which clients need permissions, and close it: millrace acl enable")));
+    }
+
+    /// How clients log in at each node that responds, and whose release can tell.
+    static SortedMap<Integer, LoginKinds> logins(RequestSender kafka) throws IOException, InterruptedException {
+        var survey = new NodeSurvey(kafka);
+        var logins = new TreeMap<Integer, LoginKinds>();
+        for (int node : survey.nodes())
+            survey.ask(node, _ -> ask(kafka, node, false))
+                    .flatMap(answer -> answer)
+                    .ifPresent(state -> logins.put(node, state.logins()));
+        return logins;
     }
 
     /// Empty if the node runs an older release.

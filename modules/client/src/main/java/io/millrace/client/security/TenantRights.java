@@ -4,11 +4,14 @@ import static io.millrace.model.access.ResourceType.GROUP;
 import static io.millrace.model.access.ResourceType.TOPIC;
 import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.SortedMap;
@@ -25,6 +28,29 @@ public final class TenantRights {
     private static final String USER = "User:";
 
     private TenantRights() {}
+
+    /// Throws if one of two tenants would get the topics of the other, because its prefix is the beginning of the
+    /// other prefix. Tenants may share the same prefix.
+    ///
+    /// @param all    the ACLs of the cluster
+    /// @param nested how the user says that it is meant
+    public static void requireApart(String user, String prefix, Collection<Acl> all, String nested)
+            throws ClientException {
+        var principal = Acls.principal(user);
+        var existing = new HashSet<>(all);
+        for (var acl : all) {
+            var other = acl.resources().name();
+            if (!acl.resources().isPrefix() || acl.principal().equals(principal) || other.equals(prefix)) continue;
+            boolean isOuter = other.startsWith(prefix);
+            if (!(isOuter || prefix.startsWith(other)) || !existing.containsAll(acls(acl.principal(), other))) continue;
+            var detail = "with the prefix %s, %s could use the topics of %s, which begin with %s";
+            throw new ClientException(new Failure.Conflict(
+                    isOuter
+                            ? detail.formatted(prefix, principal, acl.principal(), other)
+                            : detail.formatted(other, acl.principal(), principal, prefix),
+                    "choose prefixes of which neither is the beginning of the other; if it is meant, " + nested));
+        }
+    }
 
     /// Warns if the names of another tenant may begin with the prefix, too; otherwise empty.
     public static String warning(String prefix) {

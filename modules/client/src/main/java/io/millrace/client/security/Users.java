@@ -10,11 +10,12 @@ import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
 import io.millrace.model.access.Acl;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
 import io.millrace.wire.LastAdministratorField;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
@@ -40,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 public record Users(SortedMap<String, List<ScramMechanism>> mechanisms) {
 
     private static final int MIN_PASSWORD_LENGTH = 8;
+
+    private static final Pattern INVISIBLE = Pattern.compile("^\\h|\\h$|[\\v\\p{Cc}\\p{Cf}]");
 
     /// Takes a client a few milliseconds at each login, and somebody who guesses passwords at each guess.
     private static final int ITERATIONS = 8_192;
@@ -93,9 +97,25 @@ public record Users(SortedMap<String, List<ScramMechanism>> mechanisms) {
                 .formatted(password.length(), MIN_PASSWORD_LENGTH));
     }
 
+    /// Why a new user cannot have this name: it could not log in everywhere, or ACLs would mean somebody else by it.
+    public static Optional<String> problemOfName(String name) {
+        if (name.isBlank()) return Optional.of("the name of the user is missing");
+        if (INVISIBLE.matcher(name).find())
+            return Optional.of("the name of a user cannot begin or end with a space, or have invisible characters");
+        if (name.contains(":"))
+            return Optional.of("the name of a user cannot have a colon: HTTP clients could not log in");
+        if (name.contains("*"))
+            return Optional.of("the name of a user cannot have a *: in ACLs it stands for all users");
+        if (name.equals("ANONYMOUS"))
+            return Optional.of("ANONYMOUS is the name of all clients that have not logged in");
+        return Optional.empty();
+    }
+
     /// The password is the last step, so the user never has a permission without its limit.
     public Plan create(String name, String password, @Nullable Tenant tenant) throws ClientException {
         requireFree(name, tenant);
+        var problem = problemOfName(name);
+        if (problem.isPresent()) throw new ClientException(new Failure.Refused(Errors.INVALID_REQUEST, problem.get()));
         var steps = new ArrayList<Step>();
         var warnings = new ArrayList<String>();
         if (tenant != null) {
@@ -118,33 +138,29 @@ public record Users(SortedMap<String, List<ScramMechanism>> mechanisms) {
                 .toList());
     }
 
-    /// The user's permissions as a tenant end first: the next user of that name must not inherit them.
+    /// Deletes a user and its permissions, which the next user of that name must not inherit. They end first, so that
+    /// an interrupted deletion can be repeated. Denials stay: the name may also be that of a certificate or a
+    /// ticket.
     ///
-    /// @param acls       of the cluster
+    /// @param acls       of the user
+    /// @param sender     the principal that runs the plan
     /// @param mayLockOut whether the last administrator may be deleted
-    public Plan delete(String name, List<Acl> acls, boolean mayLockOut) throws ClientException {
+    public Plan delete(String name, List<Acl> acls, String sender, boolean mayLockOut) throws ClientException {
         var steps = new ArrayList<Step>();
-        for (var prefix : TenantRights.prefixes(acls).getOrDefault(name, Collections.emptySortedSet()))
-            steps.add(new Acls.Delete(TenantRights.acls(name, prefix), false));
+        var permissions = acls.stream().filter(Acl::isAllowing).toList();
+        if (!permissions.isEmpty()) steps.add(new Acls.Delete(permissions, mayLockOut));
         for (var mechanism : require(name)) steps.add(new DeletePassword(name, mechanism, mayLockOut));
+        if (sender.equals("User:" + name) && permissions.stream().anyMatch(Users::makesAdministrator))
+            throw new ClientException(
+                    new Failure.Refused(
+                            Errors.INVALID_REQUEST,
+                            "a user cannot delete itself with its ACLs: it would lose the permission to finish; ask another administrator"));
         return Plan.of(steps);
     }
 
-    /// Deletes the user and exactly these ACLs.
-    ///
-    /// The permissions end first, as in [#delete]. The denials end last, so the user never gains a permission.
-    ///
-    /// @param acls of the user
-    public Plan deleteWithAcls(String name, List<Acl> acls) throws ClientException {
-        return deletionOf(acls, Acl.Permission.ALLOW)
-                .then(delete(name, List.of(), false))
-                .then(deletionOf(acls, Acl.Permission.DENY));
-    }
-
-    private static Plan deletionOf(List<Acl> acls, Acl.Permission permission) {
-        var selected =
-                acls.stream().filter(acl -> acl.permission() == permission).toList();
-        return selected.isEmpty() ? Plan.of() : Plan.of(new Acls.Delete(selected, false));
+    private static boolean makesAdministrator(Acl permission) {
+        return permission.resources().type() == ResourceType.CLUSTER
+                && (permission.operation() == Operation.ALTER || permission.operation() == Operation.ALL);
     }
 
     public List<String> mechanismNames(String name) {

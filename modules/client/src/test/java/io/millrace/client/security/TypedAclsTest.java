@@ -11,6 +11,7 @@ import io.millrace.model.access.ResourceType;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TypedAclsTest {
@@ -27,6 +28,21 @@ class TypedAclsTest {
         assertTrue(acls.all().stream().anyMatch(acl -> acl.resources().matches(ResourceType.TOPIC, "pay")));
         assertFalse(acls.all().stream().anyMatch(acl -> acl.resources().matches(ResourceType.TOPIC, "news")));
         assertEquals(List.of(), acls.problems());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "user:acme, ALLOW, READ, TOPIC",
+        "'User:acme ', ALLOW, READ, TOPIC",
+        "Team:acme, DENY, READ, TOPIC",
+        "User:acme-*, DENY, READ, TOPIC",
+        "User:acme, DENY, WRITE, GROUP",
+        "User:acme, DENY, ALTER, CLUSTER"
+    })
+    void anAclForNobodyOrNothingIsAProblem(
+            String principal, Acl.Permission permission, Operation operation, ResourceType type) {
+        var acl = new Acl(ResourcePattern.of(type, "pay"), principal, "*", operation, permission);
+        assertEquals(1, new TypedAcls(List.of(acl)).problems().size());
     }
 
     @Test

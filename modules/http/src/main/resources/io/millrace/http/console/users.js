@@ -102,8 +102,8 @@ function remove(name, next) {
   openDialog({
     ...deletion(name),
     content: [
-      paragraph('The user cannot log in any more. Permissions that stay apply to a new user with the same name.'),
-      checkbox('delete_acls', 'Delete its permissions too'),
+      paragraph('The user cannot log in any more, and its permissions end. Denials that stay apply to a new user with the same name.'),
+      checkbox('delete_acls', 'Delete its denials too'),
     ],
     submit: values => send('DELETE', path`users/${name}`, {query: {delete_acls: 'delete_acls' in values}}),
     next,
@@ -131,7 +131,7 @@ function addRight(onChanged) {
     submit: async values => {
       const name = values.resource_name || '';
       const isPrefix = name.length > 1 && name.endsWith('*');
-      await send('POST', 'acls', {body: {
+      const added = await send('POST', 'acls', {body: {
         principal: values.principal.includes(':') ? values.principal : `User:${values.principal}`,
         permission: values.permission,
         operation: values.operation,
@@ -140,7 +140,7 @@ function addRight(onChanged) {
         pattern_type: isPrefix ? 'prefixed' : 'literal',
         host: '*',
       }});
-      note('Added the permission');
+      note(['Added the permission', ...added.warnings ?? []].join('; '));
       await onChanged();
     },
   });

@@ -17,7 +17,8 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Decides changes of SCRAM credentials. The change of each user succeeds or fails by itself. A user without any
-/// credential is deleted, and so are the delegation tokens of the user.
+/// credential is deleted, and so are the delegation tokens of the user. A new user begins without tokens: those
+/// with its name are from somebody else, such as a user of an identity provider.
 final class ScramCredentialRules {
 
     private ScramCredentialRules() {}
@@ -45,7 +46,12 @@ final class ScramCredentialRules {
             }
             results.add(new AlteredScram(user.name(), Errors.NONE, null));
         }
-        records.addAll(DelegationTokenRules.revoke(image, deletedUsers(image, command)));
+        var withoutTokens = deletedUsers(image, command);
+        for (var change : command.changes())
+            if (change.credential() != null
+                    && !image.accessControl().hasPassword(change.user().principal()))
+                withoutTokens.add(change.user().principal());
+        records.addAll(DelegationTokenRules.revoke(image, withoutTokens));
         return new ControllerResult(records, new ScramAltered(results));
     }
 

@@ -43,6 +43,14 @@ public record AccessControlImage(
         return !passwordsOf(principal).isEmpty();
     }
 
+    /// Whether a name such as `ann` is the cluster's own, so that no identity provider may give it to anybody. The name
+    /// of the administrator keeps its permissions while there is no such user.
+    public boolean isOwnName(String name) {
+        return name.equals(AccessControlMode.ADMIN)
+                || name.equals("ANONYMOUS")
+                || !passwordsOfUser(name).isEmpty();
+    }
+
     /// The keys in [#scramCredentials] of a principal such as `User:ann`, one for each mechanism.
     public List<ScramUser> passwordsOf(String principal) {
         if (!principal.startsWith(ScramUser.PRINCIPAL_PREFIX)) return List.of();

@@ -11,6 +11,7 @@ import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.command.ControllerResponse.AclsDeleted;
 import io.millrace.metadata.command.ControllerResponse.Done;
 import io.millrace.metadata.command.ControllerResponse.Refused;
+import io.millrace.metadata.image.AccessControlMode;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
@@ -82,6 +83,23 @@ class AclRulesTest {
         var refused = assertInstanceOf(Refused.class, create(new NewAcl(new Uuid(1, 1), READ)));
         assertEquals(Errors.UNSUPPORTED_VERSION, refused.code());
         assertTrue(refused.message().contains("millrace cluster upgrade"), refused.message());
+    }
+
+    @Test
+    void accessControlNeedsTheFeatureLevelAndIsNeverTakenBack() {
+        assertInstanceOf(Refused.class, apply(AclRules.setMode(image, AccessControlMode.WITH_ADMIN)));
+        image = image.after(
+                List.of(new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.RECORDED_ACCESS.number())), 9);
+
+        for (var mode : List.of(
+                AccessControlMode.PREPARING,
+                AccessControlMode.WITH_ADMIN,
+                AccessControlMode.UNSET,
+                AccessControlMode.PREPARING)) apply(AclRules.setMode(image, mode));
+
+        assertEquals(
+                AccessControlMode.WITH_ADMIN,
+                ClusterImage.EMPTY.after(image.records(), 1).accessControl().mode());
     }
 
     @Test

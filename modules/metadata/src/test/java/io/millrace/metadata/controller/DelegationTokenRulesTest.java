@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.metadata.command.AccessCommand;
 import io.millrace.metadata.command.AccessCommand.CreateDelegationToken;
 import io.millrace.metadata.command.AccessCommand.DeleteExpiredTokens;
 import io.millrace.metadata.command.AccessCommand.ExpireDelegationToken;
@@ -97,6 +98,20 @@ class DelegationTokenRulesTest {
         assertEquals(Errors.DELEGATION_TOKEN_EXPIRED, refusalOf(new ExpireDelegationToken(ID, "User:ada", 10), 61));
         assertEquals(62, expiryAfter(new ExpireDelegationToken(ID, "User:cleo", -1), 62));
         assertEquals(Map.of(), image.accessControl().delegationTokens());
+    }
+
+    @Test
+    void aNewUserDoesNotShareItsNameWithEarlierTokensButANewPasswordKeepsThem() {
+        var password = new AccessCommand.AlterScramCredentials(List.of(new AccessCommand.ScramChange(
+                new ScramUser("ada", "SCRAM-SHA-512"),
+                ScramCredential.of(new byte[] {1}, new byte[] {2}, new byte[] {3}, 4096))));
+        execute(create(ID, "User:ada", LIFETIME), 0);
+        execute(password, 1);
+        assertEquals(Map.of(), image.accessControl().delegationTokens());
+
+        execute(create(ID, "User:ada", LIFETIME), 2);
+        execute(password, 3);
+        assertEquals(1, image.accessControl().delegationTokens().size());
     }
 
     @Test

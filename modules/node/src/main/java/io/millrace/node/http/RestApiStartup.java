@@ -133,7 +133,10 @@ public final class RestApiStartup {
 
     /// Without access control, everybody whom the provider admits would be an administrator.
     public SingleSignOn closedUntilEnforced(SingleSignOn login) {
-        return new GuardedSignOn(login, this::hasAccessControl);
+        return new GuardedSignOn(
+                login,
+                this::hasAccessControl,
+                name -> peers.quorum().image().accessControl().isOwnName(name));
     }
 
     private boolean hasAccessControl() {

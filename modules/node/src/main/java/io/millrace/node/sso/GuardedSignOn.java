@@ -2,12 +2,14 @@ package io.millrace.node.sso;
 
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.sso.SingleSignOn;
+import io.millrace.request.login.LoggedInUser;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A single sign-on that admits nobody while the node has no access control. The node itself starts, because access
-/// control is turned on in a running cluster.
+/// control is turned on in a running cluster. It also tells a user whose name is taken why the session would not work.
 public final class GuardedSignOn implements SingleSignOn {
 
     private static final Logger LOG = LoggerFactory.getLogger(GuardedSignOn.class);
@@ -18,9 +20,12 @@ public final class GuardedSignOn implements SingleSignOn {
 
     private final SingleSignOn login;
     private final BooleanSupplier hasAccessControl;
+    private final Predicate<String> isOwnName;
 
     /// @param hasAccessControl is called on any thread
-    public GuardedSignOn(SingleSignOn login, BooleanSupplier hasAccessControl) {
+    /// @param isOwnName        whether a name is that of a user of the cluster; likewise
+    public GuardedSignOn(SingleSignOn login, BooleanSupplier hasAccessControl, Predicate<String> isOwnName) {
+        this.isOwnName = isOwnName;
         this.login = login;
         this.hasAccessControl = hasAccessControl;
         if (!hasAccessControl.getAsBoolean()) LOG.warn("{}; {}", REASON, ADVICE);
@@ -35,18 +40,28 @@ public final class GuardedSignOn implements SingleSignOn {
     @Override
     public Session finish(String ticket, String query) throws Problem, InterruptedException {
         requireAccessControl();
-        return login.finish(ticket, query);
+        return withFreeName(login.finish(ticket, query));
     }
 
     @Override
     public Session renew(String ticket) throws Problem, InterruptedException {
         requireAccessControl();
-        return login.renew(ticket);
+        return withFreeName(login.renew(ticket));
     }
 
     @Override
     public Logout logout(String ticket) throws Problem, InterruptedException {
         return login.logout(ticket);
+    }
+
+    private Session withFreeName(Session session) throws Problem {
+        if (isOwnName.test(session.user()))
+            throw Problem.of(
+                    401,
+                    "name in use",
+                    LoggedInUser.nameConflict(session.user()),
+                    "log in with that user's password, or ask an administrator");
+        return session;
     }
 
     private void requireAccessControl() throws Problem {

@@ -233,10 +233,9 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
         boolean isComplete = userClaims.areAllIn(claims);
         if (isComplete && userClaims.groups().isEmpty()) return userOf(claims, lifetime);
         // some providers refuse their own access token there, if it was issued for another API
-        boolean isOptional = userClaims.areNameAndGroupsIn(claims);
         Map<String, Object> userInfo;
         try {
-            userInfo = provider.userInfo(tokens.getAccessToken(), idToken.getSubject(), isOptional);
+            userInfo = provider.userInfo(tokens.getAccessToken(), idToken.getSubject(), isComplete);
         } catch (Problem problem) {
             if (!isComplete) throw problem;
             LOG.warn("a console session has only the claims of its ID token: {}", problem.getMessage());

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Turns the claims of an identity provider into a user, for the console, the REST API and Kafka's protocol.
 ///
@@ -32,6 +33,7 @@ public record UserClaims(String user, String groups, String fallback, boolean is
             Map.of("email", List.of("email_verified", "xms_edov"), "phone_number", List.of("phone_number_verified"));
 
     private static final Set<String> FALSE = Set.of("false", "0");
+    private static final Set<String> TRUE = Set.of("true", "1");
 
     /// For a node without a fallback claim.
     public UserClaims(String user, String groups) {
@@ -57,8 +59,11 @@ public record UserClaims(String user, String groups, String fallback, boolean is
     /// @param remaining for how long the token is still valid
     public TokenVerifier.Result read(Map<String, Object> claims, Duration remaining) {
         if (!(claims.get(user) instanceof String name) || name.isBlank()) return readApplication(claims, remaining);
-        if (isUnverified(claims))
+        if (flagsIn(claims).anyMatch(FALSE::contains))
             return new Invalid("the identity provider has not verified its claim '%s'".formatted(user));
+        if (!flags().isEmpty() && flagsIn(claims).noneMatch(TRUE::contains))
+            return new Invalid("it does not say that its claim '%s' is verified: let the identity provider add %s"
+                    .formatted(user, String.join(" or ", flags())));
         if (isPrefixReserved && name.startsWith(APPLICATION_PREFIX))
             return new Invalid("its claim '%s' begins with %s, which is reserved for applications"
                     .formatted(user, APPLICATION_PREFIX));
@@ -97,11 +102,9 @@ public record UserClaims(String user, String groups, String fallback, boolean is
         return new Valid(login.user(), login.remaining(), InsertionOrdered.copyOf(principals), login.session());
     }
 
-    /// Providers that assign all addresses themselves do not send the flag, and some send it as text.
-    private boolean isUnverified(Map<String, Object> claims) {
-        return flags().stream()
-                .anyMatch(
-                        flag -> FALSE.contains(String.valueOf(claims.get(flag)).toLowerCase(Locale.ROOT)));
+    /// Some providers send a flag as text.
+    private Stream<String> flagsIn(Map<String, Object> claims) {
+        return flags().stream().map(flag -> String.valueOf(claims.get(flag)).toLowerCase(Locale.ROOT));
     }
 
     private List<String> flags() {
@@ -110,13 +113,9 @@ public record UserClaims(String user, String groups, String fallback, boolean is
 
     /// Whether the claims have everything that [#read] looks at.
     public boolean areAllIn(Map<String, Object> claims) {
-        return areNameAndGroupsIn(claims)
+        return has(claims, user)
+                && (groups.isEmpty() || has(claims, groups))
                 && (flags().isEmpty() || flags().stream().anyMatch(flag -> has(claims, flag)));
-    }
-
-    /// The same without the flag that says whether the name is verified, which is optional.
-    public boolean areNameAndGroupsIn(Map<String, Object> claims) {
-        return has(claims, user) && (groups.isEmpty() || has(claims, groups));
     }
 
     private static boolean has(Map<?, ?> claims, String path) {

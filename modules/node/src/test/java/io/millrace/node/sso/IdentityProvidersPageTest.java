@@ -137,7 +137,7 @@ class IdentityProvidersPageTest implements RevokedSessions {
             Entra    | 'aud':'API_CLIENT_ID', 'sub':'o1', 'oid':'o1', 'azp':'c1', 'scp':'use'        | refused
             Okta     | 'aud':'api://default', 'sub':'0oa1', 'cid':'0oa1', 'uid':'00u1'               | refused
             Cognito  | 'sub':'a@b.org', 'client_id':'a@b.org'                                        | app/a@b.org []
-            Google   | 'aud':'https://kafka.example.com', 'sub':'1', 'azp':'1', 'email':'job@b.org'  | job@b.org []
+            Google   | 'aud':'https://kafka.example.com', 'sub':'1', 'azp':'1', 'email':'job@b.org', 'email_verified':true  | job@b.org []
             Keycloak | 'aud':'kafka', 'sub':'u', 'azp':'a', 'preferred_username':'service-account-a' | refused
             """)
     void theFallbackIsOnlyForApplicationsWithoutAName(String name, String claims, String user) throws Exception {
@@ -149,18 +149,18 @@ class IdentityProvidersPageTest implements RevokedSessions {
     void aFallbackOnAnyListenerReservesTheNamesOfApplications() throws Exception {
         configure("Cognito");
         settings.remove("sasl.oauthbearer.fallback.claim.name");
-        assertEquals("app/c1 []", userOfToken("'email':'app/c1'"));
+        assertEquals("app/c1 []", userOfToken("'email':'app/c1', 'email_verified':true"));
         settings.put("listener.name.other.oauthbearer.sasl.oauthbearer.fallback.claim.name", "client_id");
-        assertEquals(REFUSED, userOfToken("'email':'app/c1'"));
+        assertEquals(REFUSED, userOfToken("'email':'app/c1', 'email_verified':true"));
     }
 
     @Test
     void anExpectedAudienceIsAlwaysChecked() throws Exception {
         configure("Cognito");
-        assertEquals("ann []", userOfToken("'email':'ann', 'aud':'other'"));
+        assertEquals("ann []", userOfToken("'email':'ann', 'email_verified':true, 'aud':'other'"));
         settings.put("sasl.oauthbearer.expected.audience", "kafka");
-        assertEquals(REFUSED, userOfToken("'email':'ann', 'aud':'other'"));
-        assertEquals(REFUSED, userOfToken("'email':'ann'"));
+        assertEquals(REFUSED, userOfToken("'email':'ann', 'email_verified':true, 'aud':'other'"));
+        assertEquals(REFUSED, userOfToken("'email':'ann', 'email_verified':true"));
     }
 
     @Test
@@ -168,11 +168,15 @@ class IdentityProvidersPageTest implements RevokedSessions {
         configure("Entra");
         provider.failUserInfo(503);
         try (var console = console()) {
-            assertEquals("ann", logIn(console, "'sub':'1', 'email':'ann'").user());
+            assertEquals(
+                    "ann",
+                    logIn(console, "'sub':'1', 'email':'ann', 'email_verified':true")
+                            .user());
         }
         settings.remove("http.oidc.userinfo.enable");
         try (var console = console()) {
-            var problem = assertThrows(Problem.class, () -> logIn(console, "'sub':'1', 'email':'ann'"));
+            var problem = assertThrows(
+                    Problem.class, () -> logIn(console, "'sub':'1', 'email':'ann', 'email_verified':true"));
             assertEquals(503, problem.status());
             assertTrue(problem.toString().contains("http.oidc.userinfo.enable=false"), problem.toString());
         }
@@ -192,8 +196,8 @@ class IdentityProvidersPageTest implements RevokedSessions {
     void cognitoIsToldWhereToGoAfterALogout() throws Exception {
         configure("Cognito");
         try (var console = console()) {
-            var query = console.logout(
-                            logIn(console, "'sub':'1', 'email':'ann'").ticket())
+            var query = console.logout(logIn(console, "'sub':'1', 'email':'ann', 'email_verified':true")
+                            .ticket())
                     .page()
                     .getRawQuery();
             assertTrue(query.contains("client_id=console"), query);

@@ -59,8 +59,19 @@ class OidcLoginTest implements Clock, RevokedSessions {
         attempt = login.start();
         var request = AuthenticationRequest.parse(attempt.url());
         query = "code=c&state=" + request.getState();
-        claims.putAll(
-                Map.of("iss", issuer, "aud", "console", "sub", "1", "email", "ann@example.org", "groups", "sales"));
+        claims.putAll(Map.of(
+                "iss",
+                issuer,
+                "aud",
+                "console",
+                "sub",
+                "1",
+                "email",
+                "ann@example.org",
+                "email_verified",
+                true,
+                "groups",
+                "sales"));
         claims.putAll(Map.of("iat", nowMs / 1000, "exp", nowMs / 1000 + 86_400));
         claims.put("nonce", request.getNonce().getValue());
     }
@@ -150,6 +161,8 @@ class OidcLoginTest implements Clock, RevokedSessions {
         documents.put("/user", "{\"sub\": \"1\", \"groups\": [\"interns\"]}");
         assertEquals(Set.of("Group:interns"), userOf(finish(query)).groups());
 
+        claims.remove("email_verified");
+        assertProblem(401, "add email_verified", () -> finish(query));
         documents.put("/user", "{\"sub\": \"1\", \"email_verified\": false}");
         assertProblem(401, "not verified", () -> finish(query));
         documents.put("/user", "{\"sub\": \"2\"}");
@@ -168,7 +181,6 @@ class OidcLoginTest implements Clock, RevokedSessions {
 
     @Test
     void theGroupsOfUserInfoAreAddedToThoseOfTheIdToken() throws Exception {
-        claims.put("email_verified", true);
         documents.put("/user", "{\"sub\": \"1\", \"groups\": [\"interns\"]}");
         assertEquals(
                 Set.of("Group:sales", "Group:interns"), userOf(finish(query)).groups());
@@ -181,13 +193,13 @@ class OidcLoginTest implements Clock, RevokedSessions {
     @ParameterizedTest
     @ValueSource(strings = {"", "{'sub': '2', 'groups': ['admins']}", "{'sub': '1', 'groups': [{'id': 7}]}"})
     void unusableUserInfoIsIgnoredIfTheIdTokenIsComplete(String userInfo) throws Exception {
-        claims.put("email_verified", true);
         documents.put("/user", userInfo.replace('\'', '"'));
         assertEquals(Set.of("Group:sales"), userOf(finish(query)).groups());
     }
 
     @Test
     void userInfoMayBeDownOnlyIfTheIdTokenIsComplete() throws Exception {
+        claims.remove("email_verified");
         provider.failUserInfo(503);
         assertProblem(503, "status 503", () -> finish(query));
         claims.put("email_verified", true);

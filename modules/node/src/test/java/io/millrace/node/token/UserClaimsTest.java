@@ -46,7 +46,8 @@ class UserClaimsTest {
         "email, '\"False\"', false",
         "phone_number, 0, false",
         "email, true, true",
-        "email, null, true",
+        "email, null, false",
+        "email, '\"true\"', true",
         "sub, false, true"
     })
     void anUnverifiedAddressNamesNobody(String claim, String flag, boolean isValid) throws ParseException {

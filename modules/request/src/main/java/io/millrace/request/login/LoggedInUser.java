@@ -92,7 +92,8 @@ public record LoggedInUser(String name, @Nullable Credential credential, Duratio
     String refusal(Supplier<SaslLogin.Settings> settings, AccessControlImage accessControl, long nowMs) {
         return switch (credential) {
             case null -> "";
-            case AccessToken _ -> "";
+            case AccessToken _ -> accessControl.isOwnName(name) ? nameConflict(name) : "";
+            case ConsoleSession _ when accessControl.isOwnName(name) -> nameConflict(name);
             case StoredPassword password ->
                 password.wasDeleted(accessControl) ? "user '%s' was deleted".formatted(name) : "";
             case ListenerPassword _ ->
@@ -108,6 +109,12 @@ public record LoggedInUser(String name, @Nullable Credential credential, Duratio
                 yield token.groups().equals(groupsAtLogin) ? "" : "user '%s' has new groups".formatted(name);
             }
         };
+    }
+
+    /// Why a user of an identity provider is refused, who would share the permissions of another user.
+    public static String nameConflict(String name) {
+        return "the identity provider names the user '%s', but that name belongs to a user of the cluster"
+                .formatted(SaslLogin.excerpt(name));
     }
 
     /// Whether a login with this mechanism would still be checked against the same password or key.

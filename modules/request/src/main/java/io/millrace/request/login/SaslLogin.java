@@ -153,7 +153,11 @@ public final class SaslLogin {
         }
         exchange = switch (mechanism) {
             case SaslSettings.PLAIN -> new PlainExchange(current.passwords(), accessControl, checks);
-            case SaslSettings.OAUTHBEARER -> new TokenExchange(current.tokens());
+            case SaslSettings.OAUTHBEARER ->
+                new TokenExchange(
+                        current.tokens(),
+                        name -> current.passwords().containsKey(name)
+                                || accessControl.get().isOwnName(name));
             case SaslSettings.GSSAPI -> new KerberosExchange(Objects.requireNonNull(current.kerberos()));
             case DELEGATION_TOKEN -> new TokenSecretExchange(accessControl, tokenSecrets, clock);
             default ->
@@ -283,6 +287,11 @@ public final class SaslLogin {
     /// Whether the user that is logged in has a password in the metadata.
     public boolean isStoredUser() {
         return user != null && user.credential() instanceof LoggedInUser.StoredPassword;
+    }
+
+    /// Whether an identity provider vouches for the user that is logged in.
+    public boolean isProviderUser() {
+        return user != null && userMechanism.equals(SaslSettings.OAUTHBEARER);
     }
 
     /// The console session with which the user has logged in, if any.

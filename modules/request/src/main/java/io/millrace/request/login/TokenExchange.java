@@ -1,6 +1,7 @@
 package io.millrace.request.login;
 
 import io.millrace.request.login.TokenVerifier.Result;
+import java.util.function.Predicate;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerClientInitialResponse;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +19,14 @@ final class TokenExchange implements SaslExchange {
     private static final int MAX_FIELDS = 100;
 
     private final TokenVerifier verifier;
+    private final Predicate<String> isOwnName;
 
     /// Why the token was refused; null before that.
     private @Nullable String refusal;
 
-    TokenExchange(TokenVerifier verifier) {
+    /// @param isOwnName whether a name is that of a user of the cluster or the listener
+    TokenExchange(TokenVerifier verifier, Predicate<String> isOwnName) {
+        this.isOwnName = isOwnName;
         this.verifier = verifier;
     }
 
@@ -64,6 +68,7 @@ final class TokenExchange implements SaslExchange {
     private LoginStep accept(Result.Valid token, String actAs) {
         if (!actAs.isEmpty() && !actAs.equals(token.user()))
             return refuse("the token of '%s' is used to act as another user".formatted(token.user()));
+        if (isOwnName.test(token.user())) return refuse(LoggedInUser.nameConflict(token.user()));
         return new LoginStep.Accept(
                 new LoggedInUser(token.user(), credentialOf(token), token.remaining(), token.groups()), "");
     }

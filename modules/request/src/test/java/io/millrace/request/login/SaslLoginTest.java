@@ -372,9 +372,36 @@ class SaslLoginTest {
         var settings = new SaslLogin.Settings(Map.of("OAUTHBEARER", Duration.ZERO), Map.of(), verifier);
         login = newLogin(() -> settings);
         assertEquals(Errors.NONE.code(), login.start("OAUTHBEARER", false).errorCode());
-        var message = "n,,\u0001auth=Bearer ada\u0001\u0001".getBytes(UTF_8);
+        var message = "n,,\u0001auth=Bearer cleo\u0001\u0001".getBytes(UTF_8);
         assertEquals(60_000, login.respond(message).value().sessionLifetimeMs());
         assertEquals("", login.refusal(clock.monotonicNs() + HOUR_NS / 60));
         assertEquals("the session of the client has expired", login.refusal(clock.monotonicNs() + HOUR_NS / 60 + 1));
+    }
+
+    private String logInWithToken(String name) {
+        TokenVerifier verifier =
+                token -> new TokenVerifier.Result.Valid(token, Duration.ofMinutes(1), Set.of(), new Uuid(1, 1));
+        login = newLogin(() ->
+                new SaslLogin.Settings(Map.of("OAUTHBEARER", Duration.ZERO), Map.of("operator", "secret"), verifier));
+        assertEquals(Errors.NONE.code(), login.start("OAUTHBEARER", false).errorCode());
+        var _ = login.respond(
+                "n,,\u0001auth=Bearer %s\u0001\u0001".formatted(name).getBytes(UTF_8));
+        // the client confirms a refusal
+        if (!login.hasUser())
+            assertEquals(
+                    Errors.SASL_AUTHENTICATION_FAILED.code(),
+                    login.respond(new byte[] {1}).value().errorCode());
+        return login.failure();
+    }
+
+    @Test
+    void aProviderCannotNameAUserOfTheClusterWhicheverComesFirst() {
+        for (var name : List.of("ada", "operator", "admin", "ANONYMOUS"))
+            assertTrue(logInWithToken(name).contains("belongs to a user of the cluster"), name);
+
+        assertEquals("", logInWithToken("cleo"));
+        assertEquals("", login.refusal(clock.monotonicNs()));
+        apply(new TestUser("cleo", "secret", "SCRAM-SHA-512").record());
+        assertTrue(login.refusal(clock.monotonicNs()).contains("belongs to a user of the cluster"));
     }
 }

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 class TokenExchangeTest {
 
     private final TokenExchange exchange = new TokenExchange(
-            token -> token.equals("good") ? new Result.Valid("ada", Duration.ofHours(1)) : new Result.Invalid("bad"));
+            token -> token.equals("good") ? new Result.Valid("ada", Duration.ofHours(1)) : new Result.Invalid("bad"),
+            _ -> false);
 
     /// Gives its token to the client.
     private record Token(String value) implements OAuthBearerToken, AuthenticateCallbackHandler {

@@ -61,7 +61,7 @@ public final class AclRoutes {
     /// `POST acls`.
     public static RestResponse create(RestRequest request) throws Problem, IOException, InterruptedException {
         var acl = RequestJson.parse(request.body().array(), EXAMPLE, AclRoutes::read);
-        var plan = new TypedAcls(List.of(acl)).plan(false);
+        var plan = new TypedAcls(List.of(acl)).plan(request.kafka(), false);
         var created = toJson(acl);
         if (!plan.warnings().isEmpty()) created.put("warnings", plan.warnings());
         return DryRun.run(request, plan, _ -> RestResponse.ofTree(201, created));

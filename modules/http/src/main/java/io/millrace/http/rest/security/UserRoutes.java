@@ -11,7 +11,6 @@ import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.Json;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -38,7 +37,8 @@ public final class UserRoutes {
     /// `POST users`.
     public static RestResponse create(RestRequest request) throws Problem, IOException, InterruptedException {
         var user = parse(request);
-        if (user.name().isEmpty()) throw Problem.invalid("the name is missing", EXAMPLE);
+        var problem = Users.problemOfName(user.name());
+        if (problem.isPresent()) throw Problem.invalid(problem.get(), EXAMPLE);
         var users = Users.read(request.kafka(), user.name());
         Plan plan;
         try {
@@ -58,7 +58,7 @@ public final class UserRoutes {
         return DryRun.run(request, plan, _ -> RestResponse.ofTree(200, Map.of("name", name)));
     }
 
-    /// `DELETE users/{user}`. Its ACLs stay for a new user of that name, unless `delete_acls` is set.
+    /// `DELETE users/{user}`. Its permissions end with it. Its denials stay, unless `delete_acls` is set.
     public static RestResponse delete(RestRequest request) throws Problem, IOException, InterruptedException {
         var name = request.parameter("user");
         boolean deletesAcls = request.flag("delete_acls", false);
@@ -67,10 +67,13 @@ public final class UserRoutes {
                     400,
                     "own ACLs",
                     "a user cannot delete itself with its ACLs: it would lose the permission to finish",
-                    "ask another administrator, or leave out delete_acls");
+                    "ask another administrator");
         var users = Users.read(request.kafka(), name);
         var acls = Acls.readIfEnabled(request.kafka(), "User:" + name);
-        var plan = users.deleteWithAcls(name, deletesAcls ? acls : List.of());
+        var plan = users.delete(name, acls, request.kafka().user(), false);
+        // the denials end last, so the user never gains a permission
+        var denials = acls.stream().filter(acl -> !acl.isAllowing()).toList();
+        if (deletesAcls && !denials.isEmpty()) plan = plan.then(Plan.of(new Acls.Delete(denials, false)));
         var result = Json.object(
                 "name", name, "acls", acls.stream().map(AclRoutes::toJson).toList(), "acls_deleted", deletesAcls);
         return DryRun.run(request, plan, _ -> RestResponse.ofTree(200, result));
