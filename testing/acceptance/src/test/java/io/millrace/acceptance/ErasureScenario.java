@@ -21,7 +21,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -138,10 +140,10 @@ class ErasureScenario {
         try (var producer = leader.producer(Map.of("linger.ms", 60_000))) {
             for (var topic :
                     List.of("table", "tiered-table", "trimmed", "tiered-trimmed", "expired", "cached", "secrets"))
-                producer.send(new ProducerRecord<>(topic, "7", "anna@" + topic.replace("-", "")));
+                send(producer, topic, "7", "anna@" + topic.replace("-", ""));
             // in the same batches
             for (var topic : List.of("table", "tiered-table", "trimmed", "tiered-trimmed"))
-                producer.send(new ProducerRecord<>(topic, "8", "bela"));
+                send(producer, topic, "8", "bela");
         }
         run(leader, "produce dropped anna@dropped --header region=eu");
         assertEquals(List.of("anna@dropped"), leader.values("dropped.eu"));
@@ -173,7 +175,7 @@ class ErasureScenario {
 
     private void erase() {
         try (var producer = leader.producer(Map.of())) {
-            for (var topic : List.of("table", "tiered-table")) producer.send(new ProducerRecord<>(topic, "7", null));
+            for (var topic : List.of("table", "tiered-table")) send(producer, topic, "7", null);
         }
         for (var topic : List.of("trimmed", "tiered-trimmed"))
             run(leader, "topic delete-records " + topic + " --partition 0 --before 1 --allow-loss");
@@ -265,6 +267,11 @@ class ErasureScenario {
             if (child.isFile()) files.add(child.toPath());
             else addFiles(child, files);
         }
+    }
+
+    /// The search and the reads show whether the record has arrived.
+    private static void send(Producer<String, String> producer, String topic, String key, @Nullable String value) {
+        var _ = producer.send(new ProducerRecord<>(topic, key, value));
     }
 
     private static CliRun run(BrokerProcess node, String command) {
