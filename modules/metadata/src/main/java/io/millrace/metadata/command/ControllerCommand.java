@@ -11,5 +11,6 @@ public sealed interface ControllerCommand
                 ConfigCommand,
                 AccessCommand,
                 LoginCommand,
+                TokenCommand,
                 StoreCommand,
                 LinkCommand {}

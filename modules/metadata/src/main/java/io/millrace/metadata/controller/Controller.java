@@ -38,6 +38,7 @@ import io.millrace.metadata.command.ReplicaCommand.ReportReturnedReplicas;
 import io.millrace.metadata.command.ReplicaCommand.RequestComparison;
 import io.millrace.metadata.command.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.metadata.command.StoreCommand;
+import io.millrace.metadata.command.TokenCommand;
 import io.millrace.metadata.command.TopicCommand;
 import io.millrace.metadata.command.TopicCommand.AddDeadLetterSources;
 import io.millrace.metadata.command.TopicCommand.CreatePartitions;
@@ -82,6 +83,7 @@ public final class Controller {
             case DeleteAcls delete -> AclRules.delete(image, delete);
             case CreateDelegationToken create -> DelegationTokenRules.create(image, create, List.of(), nowMs);
             case LoginCommand login -> LoginRules.decide(image, login, nowMs);
+            case TokenCommand token -> TokenRules.decide(image, token);
             case RenewDelegationToken renew -> DelegationTokenRules.renew(image, renew, nowMs);
             case ExpireDelegationToken expire -> DelegationTokenRules.expire(image, expire, nowMs);
             case DeleteExpiredTokens() -> DelegationTokenRules.deleteExpired(image, nowMs);

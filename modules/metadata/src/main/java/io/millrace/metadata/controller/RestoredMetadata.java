@@ -92,6 +92,7 @@ public final class RestoredMetadata {
                     VotersChanged _,
                     MetadataRecord.TopicLockSet _,
                     MetadataRecord.UserFollowed _,
+                    MetadataRecord.TokenIdsSet _,
                     DiskQuotaExceeded _ -> Optional.empty();
             case PartitionCreated(var topic, int index, var state) ->
                 Optional.of(new PartitionCreated(topic, index, onOneNode(state, node)));

@@ -145,6 +145,7 @@ final class ClusterImageBuilder {
                 properties = properties.withUsedNodeId(id);
             }
             case VotersChanged(var voters) -> properties = properties.withVoters(voters);
+            case MetadataRecord.TokenIdsSet(var ids) -> properties = properties.with(ids);
             case ImageHashed(long hash) -> verifyHash(hash);
             case TopicCreated(var id, var name) -> createTopic(id, name);
             case PartitionCreated(var id, int partition, var state) -> {

@@ -138,6 +138,9 @@ public enum ClusterLevel {
     /// The metadata says whether there is access control, and which users follow a backup. Older releases cannot
     /// read these records.
     public static final ClusterLevel RECORDED_ACCESS = CHECKED_STORE_CLOCK;
+    /// The token of the cluster can be replaced, and backups encrypt secret settings with it. Older releases can
+    /// read neither [TokenIds] nor a key file with two tokens.
+    public static final ClusterLevel REPLACEABLE_TOKEN = CHECKED_STORE_CLOCK;
 
     /// The name of the feature in [ClusterProperties#features()].
     public static final String FEATURE = "millrace.version";

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /// @param nextNodeId     greater than every node id ever used; 1 or more
 /// @param removedNodes   the ids of permanently removed nodes, in ascending order
 /// @param forks          the latest forks and the last lossy fork, the oldest first
+/// @param tokenIds       how far the replacement of the cluster's token is
 public record ClusterProperties(
         String clusterId,
         long nextProducerId,
@@ -24,11 +25,13 @@ public record ClusterProperties(
         List<Integer> voters,
         long nextNodeId,
         List<Integer> removedNodes,
-        List<Fork> forks) {
+        List<Fork> forks,
+        TokenIds tokenIds) {
 
     private static final int MAX_FORKS = 50;
 
-    static final ClusterProperties NONE = new ClusterProperties("", 0, Map.of(), List.of(), 1, List.of(), List.of());
+    static final ClusterProperties NONE =
+            new ClusterProperties("", 0, Map.of(), List.of(), 1, List.of(), List.of(), TokenIds.NONE);
 
     public ClusterProperties {
         features = InsertionOrdered.copyOf(features);
@@ -52,7 +55,8 @@ public record ClusterProperties(
         if (fork.id() == forkId()) kept.removeLast();
         if (kept.size() == MAX_FORKS) kept.remove(lastLossyFork().equals(Optional.of(kept.getFirst())) ? 1 : 0);
         kept.add(fork);
-        return new ClusterProperties(clusterId, nextProducerId, features, voters, nextNodeId, removedNodes, kept);
+        return new ClusterProperties(
+                clusterId, nextProducerId, features, voters, nextNodeId, removedNodes, kept, tokenIds);
     }
 
     /// See [ClusterImage#level()].
@@ -62,32 +66,42 @@ public record ClusterProperties(
     }
 
     ClusterProperties withClusterId(String clusterId) {
-        return new ClusterProperties(clusterId, nextProducerId, features, voters, nextNodeId, removedNodes, forks);
+        return new ClusterProperties(
+                clusterId, nextProducerId, features, voters, nextNodeId, removedNodes, forks, tokenIds);
     }
 
     ClusterProperties withNextProducerId(long nextProducerId) {
-        return new ClusterProperties(clusterId, nextProducerId, features, voters, nextNodeId, removedNodes, forks);
+        return new ClusterProperties(
+                clusterId, nextProducerId, features, voters, nextNodeId, removedNodes, forks, tokenIds);
     }
 
     ClusterProperties withFeatures(Map<String, Short> features) {
-        return new ClusterProperties(clusterId, nextProducerId, features, voters, nextNodeId, removedNodes, forks);
+        return new ClusterProperties(
+                clusterId, nextProducerId, features, voters, nextNodeId, removedNodes, forks, tokenIds);
     }
 
     ClusterProperties withVoters(List<Integer> voters) {
-        return new ClusterProperties(clusterId, nextProducerId, features, voters, nextNodeId, removedNodes, forks);
+        return new ClusterProperties(
+                clusterId, nextProducerId, features, voters, nextNodeId, removedNodes, forks, tokenIds);
+    }
+
+    ClusterProperties with(TokenIds tokenIds) {
+        return new ClusterProperties(
+                clusterId, nextProducerId, features, voters, nextNodeId, removedNodes, forks, tokenIds);
     }
 
     /// Marks `id` as used.
     ClusterProperties withUsedNodeId(int id) {
         return id < nextNodeId
                 ? this
-                : new ClusterProperties(clusterId, nextProducerId, features, voters, id + 1L, removedNodes, forks);
+                : new ClusterProperties(
+                        clusterId, nextProducerId, features, voters, id + 1L, removedNodes, forks, tokenIds);
     }
 
     /// Adds a permanently removed node.
     ClusterProperties withRemovedNode(int id) {
         var removed =
                 Stream.concat(removedNodes.stream(), Stream.of(id)).sorted().toList();
-        return new ClusterProperties(clusterId, nextProducerId, features, voters, nextNodeId, removed, forks);
+        return new ClusterProperties(clusterId, nextProducerId, features, voters, nextNodeId, removed, forks, tokenIds);
     }
 }

@@ -61,6 +61,8 @@ final class ImageRecords {
             records.add(new ProducerIdsAllocated(ProducerIdsAllocated.NO_NODE, properties.nextProducerId()));
         if (properties.nextNodeId() > 1) records.add(new NodeIdAllocated((int) (properties.nextNodeId() - 1)));
         if (!properties.voters().isEmpty()) records.add(new VotersChanged(properties.voters()));
+        if (!properties.tokenIds().equals(TokenIds.NONE))
+            records.add(new MetadataRecord.TokenIdsSet(properties.tokenIds()));
         properties.removedNodes().forEach(id -> records.add(new NodeRemoved(id)));
         sorted(image.nodeMap()).values().forEach(node -> records.add(new NodeRegistered(node)));
         image.topicsImage().tombstones().all().forEach(id -> records.add(new TopicTombstone(id)));

@@ -158,6 +158,8 @@ public sealed interface MetadataRecord {
 
     /// The passwords of a user follow the backups in the object store, until one of them is set or deleted.
     record UserFollowed(String name) implements MetadataRecord {}
+    /// The replacement of the cluster's token has begun or ended. Needs [ClusterLevel#REPLACEABLE_TOKEN].
+    record TokenIdsSet(TokenIds ids) implements MetadataRecord {}
 
     /// A block of producer ids was allocated.
     ///

@@ -53,7 +53,7 @@ import java.util.List;
 /// image.
 public final class MetadataRecordCodec {
 
-    private static final int LAST_TYPE = 51;
+    private static final int LAST_TYPE = 55;
 
     /// The version of [PartitionCreated] and [PartitionChanged] with a reassignment.
     private static final int REASSIGNMENT_VERSION = 3;
@@ -356,6 +356,11 @@ public final class MetadataRecordCodec {
                 out.optional(ownership, value -> OwnerCodec.write(value, out));
                 yield 43;
             }
+            case MetadataRecord.TokenIdsSet(var ids) -> {
+                out.uuid(ids.current());
+                out.uuid(ids.next());
+                yield 55;
+            }
             case LinkRecord link -> LinkRecordCodec.writeBody(link, out);
         };
     }
@@ -444,6 +449,7 @@ public final class MetadataRecordCodec {
             case 49 -> new MetadataRecord.SessionExpired(in.uuid());
             case 50 -> new MetadataRecord.AccessControlSet(AccessControlMode.read(in));
             case 51 -> new MetadataRecord.UserFollowed(in.text());
+            case 55 -> new MetadataRecord.TokenIdsSet(new TokenIds(in.uuid(), in.uuid()));
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

@@ -41,6 +41,7 @@ import io.millrace.metadata.command.StoreCommand.AdvanceStoreClock;
 import io.millrace.metadata.command.StoreCommand.AdvanceStoreClockFrom;
 import io.millrace.metadata.command.StoreCommand.RemoteLogChange;
 import io.millrace.metadata.command.StoreCommand.UpdateRemoteLogs;
+import io.millrace.metadata.command.TokenCommand;
 import io.millrace.metadata.command.TopicCommand.CreatePartitions;
 import io.millrace.metadata.command.TopicCommand.CreateTopics;
 import io.millrace.metadata.command.TopicCommand.CreationDefaults;
@@ -247,6 +248,7 @@ class ChangeCostTest {
                 decided("turn access control on", new AccessCommand.SetAccessControl(AccessControlMode.WITH_ADMIN)),
                 decided("follow a deleted user", new StoreCommand.FollowUsers(List.of("user-5"), List.of())),
                 applied(new MetadataRecord.UserFollowed("user-99")),
+                decided("announce a token", new TokenCommand.AnnounceToken(NEW_ID, Uuid.ZERO_UUID)),
                 decided("log out", new RevokeSession(NEW_ID, 1_000)));
     }
 

@@ -85,6 +85,7 @@ import io.millrace.metadata.command.ReplicaCommand.ReportReturnedReplicas;
 import io.millrace.metadata.command.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.metadata.command.ReplicaCommand.ReturnedReplica;
 import io.millrace.metadata.command.StoreCommand;
+import io.millrace.metadata.command.TokenCommand;
 import io.millrace.metadata.command.TopicCommand;
 import io.millrace.metadata.command.TopicCommand.AddDeadLetterSources;
 import io.millrace.metadata.command.TopicCommand.Assignment;
@@ -265,6 +266,9 @@ class ControllerCommandCodecTest {
                     ID),
             new LoginCommand.AddOwnerGroups("User:a", List.of("Group:c")),
             new LoginCommand.RevokeSession(ID, 5),
+            new TokenCommand.AnnounceToken(ID, Uuid.ZERO_UUID),
+            new TokenCommand.SwitchToken(
+                    ID, List.of(1, 2), List.of(new TokenCommand.ResealedLink(ID, "a", "b")), null, true),
             new AccessCommand.SetAccessControl(AccessControlMode.WITH_ADMIN),
             new StoreCommand.FollowUsers(List.of("ann"), List.of(new MetadataRecord.UserFollowed("ann"))),
             new ConfigCommand.SetOwners(List.of(

@@ -84,6 +84,7 @@ public final class RecordLevels {
             case OwnerSet _, TopicLockSet _, DeletionRecorded _ -> ClusterLevel.UNDO;
             case SplitChanged _ -> ClusterLevel.SPLITS;
             case MetadataRecord.AccessControlSet _, MetadataRecord.UserFollowed _ -> ClusterLevel.RECORDED_ACCESS;
+            case MetadataRecord.TokenIdsSet _ -> ClusterLevel.REPLACEABLE_TOKEN;
             case SessionRevoked _, SessionExpired _ -> ClusterLevel.STORED_LOGINS;
         };
     }

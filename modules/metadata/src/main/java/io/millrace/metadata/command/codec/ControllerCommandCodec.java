@@ -41,6 +41,7 @@ import io.millrace.metadata.command.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.command.StoreCommand.AdvanceStoreClock;
 import io.millrace.metadata.command.StoreCommand.UpdateRemoteLogs;
+import io.millrace.metadata.command.TokenCommand;
 import io.millrace.metadata.command.TopicCommand;
 import io.millrace.metadata.command.TopicCommand.AddDeadLetterSources;
 import io.millrace.metadata.command.TopicCommand.CreatePartitions;
@@ -160,6 +161,7 @@ public final class ControllerCommandCodec {
                 ClusterLevel.STORED_LOGINS;
             case AccessCommand.SetAccessControl _, StoreCommand.FollowUsers _ -> ClusterLevel.RECORDED_ACCESS;
             case StoreCommand.AdvanceStoreClockFrom _ -> ClusterLevel.CHECKED_STORE_CLOCK;
+            case TokenCommand _ -> ClusterLevel.REPLACEABLE_TOKEN;
         };
     }
 
@@ -412,6 +414,7 @@ public final class ControllerCommandCodec {
                 yield 93;
             }
             case LoginCommand login -> LoginCommandCodec.write(login, out);
+            case TokenCommand token -> TokenCommandCodec.write(token, out);
             case RenewDelegationToken(var id, var client, long periodMs) -> {
                 out.uuid(id);
                 out.text(client);
@@ -473,6 +476,8 @@ public final class ControllerCommandCodec {
             case 93 -> new AccessCommand.SetAccessControl(AccessControlMode.read(in));
             case 94 -> new StoreCommand.FollowUsers(in.list(in::text), MetadataRecordCodec.decode(in.bytes()));
             case 89, 90, 91 -> LoginCommandCodec.read(type, in);
+            case 98 -> new TokenCommand.AnnounceToken(in.uuid(), in.uuid());
+            case 99 -> TokenCommandCodec.switchToken(in);
             case 29 -> new RenewDelegationToken(in.uuid(), in.text(), in.longNumber());
             case 30 -> new ExpireDelegationToken(in.uuid(), in.text(), in.longNumber());
             case 31 -> new DeleteExpiredTokens();
