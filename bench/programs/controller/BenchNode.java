@@ -58,8 +58,8 @@ class BenchNode {
         this.loops = loops;
         addresses = new PeerAddresses(id, "", _ -> {});
         Supplier<PeerIdentity> self = () -> new PeerIdentity(id, CLUSTER_ID, address(), ClusterLevel.NEWEST.number());
-        server = new PeerServer(KEY, self, new NoPartitions(), addresses::update);
-        channels = new RpcChannelFactory(loops, KEY, self);
+        server = new PeerServer(KeyRing.of(KEY), self, new NoPartitions(), addresses::update);
+        channels = new RpcChannelFactory(loops, KeyRing.of(KEY), self);
         listener = loops.listen(new InetSocketAddress("127.0.0.1", 0), "CLUSTER-" + id, server);
     }
 

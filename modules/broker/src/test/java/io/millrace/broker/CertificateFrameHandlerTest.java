@@ -37,10 +37,13 @@ class CertificateFrameHandlerTest {
     void everyRequestIsFromTheUserInTheCertificate() {
         var requests = new Recorder();
         var names = new ArrayList<String>();
-        var handler = new CertificateFrameHandler(requests, name -> {
-            names.add(name);
-            return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "ada");
-        });
+        var handler = new CertificateFrameHandler(
+                requests,
+                name -> {
+                    names.add(name);
+                    return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "ada");
+                },
+                _ -> false);
         var connection = new TestConnection(new ImmediateLoop());
         for (int i = 0; i < 2; i++) handler.onFrame(connection, new TestFrame(ByteBuffer.allocate(8)));
         assertEquals(List.of("User:ada", "User:ada"), requests.principals);

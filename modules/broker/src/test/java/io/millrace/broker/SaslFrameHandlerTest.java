@@ -218,7 +218,8 @@ class SaslFrameHandlerTest {
 
     @Test
     void onlyProduceRequestsAndOffsetCommitsOverlapOnSecuredListenersToo() {
-        for (var secured : List.of(handler, new CertificateFrameHandler(handler, _ -> KafkaPrincipal.ANONYMOUS))) {
+        for (var secured :
+                List.of(handler, new CertificateFrameHandler(handler, _ -> KafkaPrincipal.ANONYMOUS, _ -> false))) {
             for (var api : ApiKeys.values()) {
                 boolean overlaps = api == ApiKeys.PRODUCE || api == ApiKeys.OFFSET_COMMIT;
                 assertEquals(

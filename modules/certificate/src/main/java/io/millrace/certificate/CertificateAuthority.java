@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Issues certificates to servers and clients. Peers that trust [#certificate] accept them.
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class CertificateAuthority {
 
     private static final String PURPOSE = "millrace certificate authority";
+    private static final String NAME_PREFIX = "Millrace cluster ";
     private static final Instant START = Instant.parse("2025-01-01T00:00:00Z");
     /// The value for certificates that do not expire (RFC 5280, section 4.1.2.5).
     private static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
@@ -84,8 +86,7 @@ public final class CertificateAuthority {
     /// one. So neither the content nor the signature has anything random.
     private static CertifiedKey certify(KeyPair keys) throws GeneralSecurityException {
         var keyId = keyId(keys.getPublic());
-        var name =
-                CertificateSubject.nameOf("Millrace cluster " + HexFormat.of().formatHex(keyId, 0, 4));
+        var name = CertificateSubject.nameOf(NAME_PREFIX + HexFormat.of().formatHex(keyId, 0, 4));
         // it issues certificates, but no further authorities
         var constraints = Der.sequence(Der.bool(true), Der.integer(BigInteger.ZERO));
         var extensions = List.of(
@@ -134,6 +135,18 @@ public final class CertificateAuthority {
     /// The certificate of the authority itself, for those who are to trust it. It is no secret.
     public X509Certificate certificate() {
         return own().certificate();
+    }
+
+    /// The certificates of these authorities as text, for a trust store.
+    public static String toPem(List<CertificateAuthority> authorities) {
+        return authorities.stream()
+                .map(authority -> CertifiedKey.toPem(authority.certificate()))
+                .collect(Collectors.joining());
+    }
+
+    /// Whether a distinguished name is that of the authority of a cluster.
+    public static boolean isOfCluster(String name) {
+        return name.startsWith("CN=" + NAME_PREFIX);
     }
 
     /// Whether the certificate of an authority is the one that this release computes, and not one of release 0.2.

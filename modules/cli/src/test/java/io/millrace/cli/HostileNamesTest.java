@@ -18,7 +18,8 @@ import picocli.CommandLine;
 class HostileNamesTest {
 
     /// They run nodes or parts of them, which log with [NameText#printable].
-    private static final Set<String> OF_NODES = Set.of("start", "dev", "sim", "prepare", "cluster recover");
+    private static final Set<String> OF_NODES =
+            Set.of("start", "dev", "sim", "prepare", "cluster recover", "cluster replace-token");
 
     @Test
     void everyCommandGetsHostileNames() {

@@ -98,6 +98,7 @@ class MainTest {
                 "cluster invite",
                 "cluster upgrade",
                 "cluster recover",
+                "cluster replace-token",
                 "node list",
                 "node cordon",
                 "node uncordon",

@@ -12,6 +12,9 @@ public final class SaslSettings {
 
     public static final String PLAIN = "PLAIN";
 
+    /// The user of PLAIN as which the Helm chart runs commands. Its password is derived from the cluster's token.
+    public static final String OPERATOR = "millrace-operator";
+
     public static final String OAUTHBEARER = "OAUTHBEARER";
     public static final String GSSAPI = "GSSAPI";
 

@@ -26,6 +26,11 @@ public interface Connection {
         return "";
     }
 
+    /// The same for the issuer of that certificate.
+    default String certificateIssuer() {
+        return "";
+    }
+
     /// The object that the handler attached last. Loop thread only.
     @Nullable
     Object attachment();

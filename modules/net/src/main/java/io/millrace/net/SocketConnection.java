@@ -401,6 +401,11 @@ final class SocketConnection extends SelectionHandler implements Connection {
     }
 
     @Override
+    public String certificateIssuer() {
+        return transport.certificateIssuer();
+    }
+
+    @Override
     public @Nullable Object attachment() {
         return attachment;
     }

@@ -7,6 +7,7 @@ import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
@@ -15,6 +16,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLKeyException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.security.auth.x500.X500Principal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -311,8 +313,18 @@ final class TlsTransport implements Transport {
 
     @Override
     public String certificateName() {
+        return nameIn(X509Certificate::getSubjectX500Principal);
+    }
+
+    @Override
+    public String certificateIssuer() {
+        return nameIn(X509Certificate::getIssuerX500Principal);
+    }
+
+    private String nameIn(Function<X509Certificate, X500Principal> field) {
         try {
-            return engine.getSession().getPeerPrincipal().getName();
+            return field.apply((X509Certificate) engine.getSession().getPeerCertificates()[0])
+                    .getName();
         } catch (SSLPeerUnverifiedException _) {
             return ""; // the JDK has no other way to say that there is no certificate
         }

@@ -59,6 +59,11 @@ sealed interface Transport permits Transport.Plain, TlsTransport {
         return "";
     }
 
+    /// See [Connection#certificateIssuer].
+    default String certificateIssuer() {
+        return "";
+    }
+
     /// Without encryption; file regions are sent with `sendfile`.
     record Plain(SocketChannel socket) implements Transport {
 

@@ -1,6 +1,7 @@
 package io.millrace.node;
 
 import io.millrace.broker.UserRequestHandler;
+import io.millrace.broker.audit.AuditLog;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.OutageSettings;
@@ -43,6 +44,9 @@ import io.millrace.node.http.HttpMembers;
 import io.millrace.node.http.HttpMetrics;
 import io.millrace.node.http.MonitoringServerStartup;
 import io.millrace.node.http.RestApiStartup;
+import io.millrace.node.keys.KeyFiles;
+import io.millrace.node.keys.OperatorPassword;
+import io.millrace.node.keys.TokenReplacement;
 import io.millrace.node.listener.AddressQuotas;
 import io.millrace.node.listener.KafkaListeners;
 import io.millrace.node.partition.BlockedLoops;
@@ -53,6 +57,7 @@ import io.millrace.node.partition.PartitionTasks;
 import io.millrace.node.recovery.GenerationWatch;
 import io.millrace.node.recovery.MetadataCopier;
 import io.millrace.node.recovery.RecoveryParticipant;
+import io.millrace.node.restore.BackupSecrets;
 import io.millrace.node.restore.BackupWait;
 import io.millrace.node.restore.Restore;
 import io.millrace.node.restore.RestoreOptions;
@@ -76,7 +81,7 @@ import io.millrace.replica.validation.BatchCodecs;
 import io.millrace.replica.validation.RecordScannerPool;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.request.login.PasswordChecks;
-import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerApi;
 import io.millrace.tiering.TieringRuntime;
 import io.millrace.wire.BuildInfo;
@@ -130,10 +135,6 @@ final class NodeStartup {
         NodeIdentity identity() {
             return credentials.identity();
         }
-
-        ClusterKey key() {
-            return credentials.keyFile().key();
-        }
     }
 
     /// The node is registered and has the metadata, but is not active yet.
@@ -147,7 +148,12 @@ final class NodeStartup {
             Uuid incarnation,
             NodeRegistration registration,
             EffectiveConfig configs,
-            InterruptionWatch interruptionWatch) {}
+            InterruptionWatch interruptionWatch) {
+
+        KeyRing keys() {
+            return peerNetwork.keys();
+        }
+    }
 
     /// The node is active and serves other nodes, but no clients yet.
     private record RunningPartitions(
@@ -200,7 +206,7 @@ final class NodeStartup {
         var restore = resources.push(Restore.prepare(
                 initialConfig.dataDir(),
                 ConfigValues.of(initialConfig.layers().startup()),
-                restoreOptions,
+                restoreOptions.withKey(join.key()),
                 join.memberAddress().isPresent(),
                 clock,
                 Thread::sleep));
@@ -212,7 +218,7 @@ final class NodeStartup {
         MonitoringServerStartup.startExport(config, metrics, identity.clusterId())
                 .ifPresent(resources::push);
         var ownCertificate = resolvedListeners.needOwnCertificate()
-                ? Optional.of(OwnCertificate.issue(config, credentials.keyFile().key(), clock))
+                ? Optional.of(OwnCertificate.issue(config, credentials.keyFile().keys(), clock))
                 : Optional.<OwnCertificate>empty();
         var listeners = resolvedListeners.loadOwnCertificate(config);
         if (monitoring == null) monitoring = resources.push(MonitoringServerStartup.open(config, metrics, progress));
@@ -258,9 +264,9 @@ final class NodeStartup {
                 quorum,
                 task -> Thread.ofVirtual().name("recovery").start(task),
                 recovered);
-        var generationWatch = resources.push(peerNetwork.serveRecoveries(recovery, loops, local.key()));
+        var generationWatch = resources.push(peerNetwork.serveRecoveries(recovery, loops));
         generationWatch.start();
-        var peerWatch = peerNetwork.watchPeers(local.joinOptions(), quorum, loops, local.key());
+        var peerWatch = peerNetwork.watchPeers(local.joinOptions(), quorum, loops);
         resources.push(Thread.startVirtualThread(() -> peerWatch.run(Thread::sleep))::interrupt);
 
         var endpoints = new ArrayList<>(local.listeners().advertisedEndpoints(config, peerNetwork.defaultHost()));
@@ -318,9 +324,13 @@ final class NodeStartup {
         var tlsListeners = new TlsListeners(
                 encrypted, task -> Thread.ofVirtual().name("certificates").start(task));
         local.listeners().startKeyRefresh(config.dataDir(), local.loops().control(), tlsListeners.files());
-        var tiering = ObjectStoreSetup.open(config.values(), local.files().generation(), quorum::image);
+        var tiering = ObjectStoreSetup.open(
+                config.values(),
+                local.files().generation(),
+                quorum::image,
+                image -> BackupSecrets.seal(image, member.keys().current()));
         tiering.ifPresent(setup -> resources.push(setup.store()));
-        var brokerConfig = brokerConfig(local, quorum, tlsListeners, tiering);
+        var brokerConfig = brokerConfig(local, quorum, member.keys(), tlsListeners, tiering);
         var broker = BrokerRuntime.start(local.loops().all(), context, quorum, member.configs(), brokerConfig);
         var shards = broker.shards();
         resources.push(() -> PartitionTasks.runOnEachLoop(shards, Shard::stop));
@@ -371,7 +381,11 @@ final class NodeStartup {
     }
 
     private BrokerRuntime.Config brokerConfig(
-            LocalParts local, Quorum quorum, TlsListeners tlsListeners, Optional<TieringRuntime.Setup> tiering) {
+            LocalParts local,
+            Quorum quorum,
+            KeyRing keys,
+            TlsListeners tlsListeners,
+            Optional<TieringRuntime.Setup> tiering) {
         var config = local.config();
         return new BrokerRuntime.Config(
                 config.groupConfig(),
@@ -380,7 +394,7 @@ final class NodeStartup {
                 config.retentionCheckInterval(),
                 config.requestLimits(),
                 AccessPolicy.of(config.values()),
-                config.tokenSecrets(local.key()),
+                config.tokenSecrets(keys),
                 () -> LogDirUsage.of(local.logDirectories(), quorum.image()),
                 LoggerFactory.getILoggerFactory() instanceof LoggerLevels levels ? levels : LoggerLevels.NONE,
                 tlsListeners.check(local.listeners()::findLoginProblem),
@@ -394,7 +408,20 @@ final class NodeStartup {
                                 new LoginPolicy(
                                         new NamePatterns(config.values().get(SaslSettings.LINK_IAM_BROKERS), List.of()),
                                         () -> quorum.image().level().includes(ClusterLevel.COMPLETE_CUTOVERS))),
-                        new LinkSecrets(local.key())));
+                        new LinkSecrets(keys)));
+    }
+
+    /// Completes a replacement of the token that this node has missed, and takes part in later ones.
+    private void replaceTokens(LocalParts local, Membership member, TlsListeners tlsListeners) throws StartupException {
+        var quorum = member.quorum();
+        var files = new KeyFiles(
+                local.config().dataDir(),
+                local.credentials().keyFile(),
+                local.ownCertificate().orElse(null),
+                member.endpoints().getFirst(),
+                () -> tlsListeners.renew(member.configs().serverValues(quorum.image())));
+        var replacement = new TokenReplacement(files, member.keys(), quorum, local.config(), new AuditLog(clock));
+        resources.push(replacement).start(local.loops().control()).forEach(member.peerNetwork()::registerHandler);
     }
 
     private NodeServer serveClients(LocalParts local, Membership member, RunningPartitions partitions)
@@ -418,6 +445,7 @@ final class NodeStartup {
                         quorum,
                         loops.control()))
                 : Optional.<Administrator>empty();
+        replaceTokens(local, member, tlsListeners);
         var rates = new ConnectionRates(NodeConfig.maxConnectionRate(config.values()));
         AddressQuotas.apply(quorum, member.configs()::serverValues, rates, loops.control());
         var passwordThreads = resources.push(KafkaListeners.passwordThreads(
@@ -425,9 +453,12 @@ final class NodeStartup {
         var passwordKey = new byte[32];
         new SecureRandom().nextBytes(passwordKey);
         var passwordChecks = new PasswordChecks(passwordThreads, passwordKey);
-        Supplier<ConfigValues> currentValues = () -> member.configs().serverValues(quorum.image());
+        Supplier<ConfigValues> currentValues = OperatorPassword.follow(
+                () -> member.configs().serverValues(quorum.image()),
+                local.joinOptions().key(),
+                member.keys());
         var http = new RestApiStartup(config, broker, partitions.peers(), loops.all(), clock, tlsListeners.files());
-        var sso = http.singleSignOn(local.key());
+        var sso = http.singleSignOn(member.keys());
         if (sso.isPresent()) local.monitoring().serve(http.closedUntilEnforced(resources.push(sso.get())));
         var appends = new ConditionalAppends(
                 config.nodeId(),

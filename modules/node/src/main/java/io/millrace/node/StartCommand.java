@@ -43,8 +43,9 @@ final class StartCommand {
         var settings = options.settings();
         for (var warning : settings.warnings()) LOG.info("{}", warning);
         if (options.isDryRun()) {
-            var run = DryRun.of(
-                    ConfigValues.of(settings.texts()), options.restoreOptions(), new SystemClock(), Thread::sleep);
+            var restore = options.restoreOptions()
+                    .withKey(options.joinOptions(System.getenv()).key());
+            var run = DryRun.of(ConfigValues.of(settings.texts()), restore, new SystemClock(), Thread::sleep);
             System.out.println(options.isJson() ? run.json() : run.text());
             return;
         }

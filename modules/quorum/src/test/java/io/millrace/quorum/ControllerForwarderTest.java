@@ -13,6 +13,7 @@ import io.millrace.quorum.image.MetadataCache;
 import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.quorum.peer.PeerChannels;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.RpcChannelFactory;
 import java.security.SecureRandom;
@@ -81,7 +82,7 @@ class ControllerForwarderTest {
                 (_, _, _, _, _) -> {
                     throw new AssertionError("no address is known");
                 },
-                ClusterKey.random(new SecureRandom()),
+                KeyRing.of(ClusterKey.random(new SecureRandom())),
                 () -> self);
         return new ControllerForwarder(
                 loop,

@@ -13,6 +13,7 @@ import io.millrace.quorum.image.MetadataCache;
 import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.quorum.peer.PeerChannels;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.RpcChannelFactory;
 import java.net.InetSocketAddress;
@@ -70,7 +71,7 @@ class HeartbeatSenderTest {
                     dialedNodes.add(address.getPort());
                     return new SilentConnection(address);
                 },
-                ClusterKey.random(new SecureRandom()),
+                KeyRing.of(ClusterKey.random(new SecureRandom())),
                 () -> new PeerIdentity(SELF, "one", new HostPort("127.0.0.1", SELF)));
         var sender = new HeartbeatSender(
                 loop,

@@ -22,6 +22,7 @@ import io.millrace.quorum.log.MetadataLog;
 import io.millrace.quorum.peer.PeerAddressFile;
 import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.PeerServer;
 import io.millrace.rpc.RpcChannelFactory;
@@ -68,10 +69,10 @@ final class QuorumNode implements AutoCloseable {
         if (seed != null) addresses.update(seed.id, seed.address());
         Supplier<PeerIdentity> self =
                 () -> new PeerIdentity(id, "one", new HostPort("127.0.0.1", port[0]), ClusterLevel.NEWEST.number());
-        var server = new PeerServer(key, self, new NoKafka(), addresses::update);
+        var server = new PeerServer(KeyRing.of(key), self, new NoKafka(), addresses::update);
         listener = loops.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "CLUSTER", server);
         port[0] = listener.address().getPort();
-        var channelFactory = new RpcChannelFactory(loops, key, self);
+        var channelFactory = new RpcChannelFactory(loops, KeyRing.of(key), self);
         var context = new QuorumContext(
                 id,
                 "one",

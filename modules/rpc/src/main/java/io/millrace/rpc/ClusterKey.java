@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.apache.kafka.common.Uuid;
 
 /// The secret that all nodes of a cluster share to authenticate each other. Its text form is the join token.
 ///
@@ -69,6 +70,17 @@ public final class ClusterKey {
     public String token() {
         var bytes = ByteBuffer.allocate(TOKEN_BYTES).put(secret).putInt(checksum(secret));
         return PREFIX + Base64.getUrlEncoder().encodeToString(bytes.array());
+    }
+
+    /// The token in the form that scripts choose: 64 hexadecimal digits, in lower case.
+    public String hexadecimalToken() {
+        return HexFormat.of().formatHex(secret);
+    }
+
+    /// Names this key in the metadata and in messages. It is no secret.
+    public Uuid id() {
+        var bytes = ByteBuffer.wrap(derive("id"));
+        return new Uuid(bytes.getLong(), bytes.getLong());
     }
 
     /// A key of 32 bytes for another purpose. It reveals nothing about this key, or those for other purposes.

@@ -18,6 +18,10 @@ import java.security.SecureRandom;
 /// sender. Somebody between the two nodes, who has an encrypted connection with each of them, cannot use the proof
 /// of one for the other.
 ///
+/// While the token is being replaced, a client sends a proof for each of its two keys, and the server proves a key
+/// that both have. A client that gets the next key later sends its proofs again, one-way, so that its connection
+/// outlasts the replacement.
+///
 /// Releases 0.1 and older do not encrypt. Others say that they do with the first bytes of the nonce. As all
 /// releases include the nonce in the proofs, nobody can remove that on the way and have two nodes connect without
 /// encryption. A cluster whose feature level these releases do not support refuses them.
@@ -48,6 +52,9 @@ record Handshake(PeerIdentity identity, ByteBuffer nonce) {
     static final long TIMEOUT_NS = 10_000_000_000L;
 
     static final int NONCE_BYTES = 32;
+
+    /// For the key in use and the next key.
+    static final int MAX_PROOFS = 2;
 
     /// How the nonce of a node begins that encrypts connections. The rest is random.
     private static final ByteBuffer ENCRYPTS =
@@ -171,8 +178,15 @@ record Handshake(PeerIdentity identity, ByteBuffer nonce) {
 
     /// The refusal after an invalid proof.
     static String keyMismatch(PeerIdentity client, PeerIdentity server) {
-        return "%s and %s have different keys; a node that is to join a cluster is started with the join token of that cluster"
+        return "%s and %s have different keys; a node that is to join a cluster is started with the join token of that cluster, which may have been replaced"
                 .formatted(describe(client), describe(server));
+    }
+
+    /// The refusal of a new node that has only the next key. It could use nothing that is derived from the key in
+    /// use.
+    static String keyNotInUse(PeerIdentity server) {
+        return "%s does not use this token yet; first finish its replacement: millrace cluster replace-token --finish"
+                .formatted(describe(server));
     }
 
     static String describe(PeerIdentity identity) {

@@ -53,7 +53,18 @@ public enum PeerApi {
     /// What a node can contribute to a new metadata quorum.
     DESCRIBE_SURVIVOR(20030),
     /// Makes a node leave its metadata quorum for a new one.
-    RECOVER_QUORUM(20031);
+    RECOVER_QUORUM(20031),
+
+    /// The proofs of a client whose keys have changed since it authenticated. One-way: there is no response.
+    NEW_PROOFS(20037),
+    /// Which tokens a node has, and what depends on them.
+    DESCRIBE_TOKENS(20038),
+    /// Makes a node commit the id of the next token.
+    ANNOUNCE_TOKEN(20039),
+    /// Gives a node the next token.
+    SAVE_TOKEN(20040),
+    /// Makes a node commit the switch to the next token.
+    SWITCH_TOKEN(20041);
 
     private static final int MIN_KEY = 20000;
     private static final PeerApi[] ALL = values();

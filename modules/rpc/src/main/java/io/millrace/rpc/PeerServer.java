@@ -1,5 +1,7 @@
 package io.millrace.rpc;
 
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.model.Promise;
 import io.millrace.net.Connection;
 import io.millrace.net.Frame;
@@ -24,33 +26,40 @@ public final class PeerServer implements FrameHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
     private static final Promise<OutboundFrame> NO_RESPONSE = Promise.completed(OutboundFrame.NONE);
 
-    private final ClusterKey key;
+    private final KeyRing keys;
     private final Supplier<PeerIdentity> localIdentity;
     private final FrameHandler kafkaHandler;
     private final PeerAuthenticationListener authenticationListener;
     private final Map<PeerApi, PeerHandler> handlers = new ConcurrentHashMap<>();
+    private final Map<PeerConnection, ServerHandshake> authenticated = new ConcurrentHashMap<>();
     private final SecureRandom random = new SecureRandom();
     private final RefusalLogLimiter refusalLog = new RefusalLogLimiter(LOG::warn);
     private volatile int clusterLevel = PeerIdentity.INITIAL_LEVEL;
 
-    /// @param key                    the cluster key, which both sides must know
+    /// @param keys                   the cluster keys, of which both sides must know one
     /// @param localIdentity          the identity of this node, read for each connection
     /// @param kafkaHandler           serves Kafka's own APIs; its connections are [PeerConnection]s
     /// @param authenticationListener notified of each node that has authenticated itself
     public PeerServer(
-            ClusterKey key,
+            KeyRing keys,
             Supplier<PeerIdentity> localIdentity,
             FrameHandler kafkaHandler,
             PeerAuthenticationListener authenticationListener) {
-        this.key = key;
+        this.keys = keys;
         this.localIdentity = localIdentity;
         this.kafkaHandler = kafkaHandler;
         this.authenticationListener = authenticationListener;
+        keys.addListener(() -> authenticated.values().forEach(ServerHandshake::onKeysChanged));
     }
 
     /// Sets the handler of `api`. Thread-safe. A request for an API that has no handler yet closes its connection.
     public void registerHandler(PeerApi api, PeerHandler handler) {
         handlers.put(api, handler);
+    }
+
+    /// The keys that it accepts.
+    public KeyRing keys() {
+        return keys;
     }
 
     /// From now on, only nodes that support this feature level of the cluster are served. Thread-safe.
@@ -61,7 +70,7 @@ public final class PeerServer implements FrameHandler {
     @Override
     public void onOpened(Connection connection) {
         connection.setMaxFrameBytes(Handshake.MAX_FRAME_BYTES);
-        connection.attach(new ServerHandshake(key, connection));
+        connection.attach(new ServerHandshake(keys, connection));
     }
 
     @Override
@@ -95,6 +104,7 @@ public final class PeerServer implements FrameHandler {
     public void onClosed(Connection connection) {
         switch (connection.attachment()) {
             case PeerConnection peer -> {
+                authenticated.remove(peer);
                 peer.onClosed();
                 kafkaHandler.onClosed(peer);
             }
@@ -118,6 +128,12 @@ public final class PeerServer implements FrameHandler {
             var api = PeerApi.forKey(RpcHeader.apiKey(request));
             peer.loop().startActivity(api.name());
             int correlationId = RpcHeader.readHeader(request);
+            if (api == PeerApi.NEW_PROOFS) {
+                var handshake = requireNonNull(authenticated.get(peer));
+                handshake.onProofs(request);
+                handshake.closeUnlessProved();
+                return NO_RESPONSE;
+            }
             var handler = handlers.get(api);
             if (handler == null) {
                 peer.close("no handler for " + api + " yet");
@@ -142,7 +158,8 @@ public final class PeerServer implements FrameHandler {
         if (!handshake.refusal().isEmpty()) logRefusal(connection, handshake.refusal());
         if (handshake.nodeOfOtherCluster() != null)
             authenticationListener.onOtherCluster(handshake.nodeOfOtherCluster());
-        if (handshake.authenticatedPeer() != null) onAuthenticated(connection, handshake.authenticatedPeer());
+        if (handshake.authenticatedPeer() != null)
+            onAuthenticated(connection, handshake, handshake.authenticatedPeer());
         return Promise.completed(RpcHeader.newResponse(correlationId, response));
     }
 
@@ -157,12 +174,15 @@ public final class PeerServer implements FrameHandler {
         throw new IllegalArgumentException("a request with API key " + apiKey + " before authentication");
     }
 
-    private void onAuthenticated(Connection connection, PeerIdentity identity) {
+    private void onAuthenticated(Connection connection, ServerHandshake handshake, PeerIdentity identity) {
         var peer = new PeerConnection(connection, identity);
         connection.attach(peer);
         connection.setMaxFrameBytes(Integer.MAX_VALUE);
         kafkaHandler.onOpened(peer);
         authenticationListener.onAuthenticated(identity.nodeId(), identity.clusterAddress());
+        authenticated.put(peer, handshake);
+        // the keys may have changed since the proof was checked, and before the connection was registered
+        handshake.closeUnlessProved();
     }
 
     /// The response says why, and the client closes the connection. If it does not, the handshake timeout does.

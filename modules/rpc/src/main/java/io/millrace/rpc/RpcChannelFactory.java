@@ -4,6 +4,7 @@ import io.millrace.config.HostPort;
 import io.millrace.net.Dialer;
 import io.millrace.net.Loop;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -15,7 +16,7 @@ public final class RpcChannelFactory {
     private static final Logger LOG = LoggerFactory.getLogger(RpcChannelFactory.class);
 
     private final Dialer dialer;
-    private final ClusterKey key;
+    private final KeyRing keys;
     private final Supplier<PeerIdentity> localIdentity;
     private final SecureRandom random = new SecureRandom();
     private final HostResolver hostResolver = new HostResolver();
@@ -23,20 +24,20 @@ public final class RpcChannelFactory {
     private volatile int clusterLevel = PeerIdentity.INITIAL_LEVEL;
 
     /// @param dialer        opens the connections
-    /// @param key           the cluster key, which both sides must know
+    /// @param keys          the cluster keys, of which both sides must know one
     /// @param localIdentity the identity of this node, read for each connection
-    public RpcChannelFactory(Dialer dialer, ClusterKey key, Supplier<PeerIdentity> localIdentity) {
+    public RpcChannelFactory(Dialer dialer, KeyRing keys, Supplier<PeerIdentity> localIdentity) {
         this.dialer = dialer;
-        this.key = key;
+        this.keys = keys;
         this.localIdentity = localIdentity;
     }
 
     /// For a process that is no member of a cluster, but has its key. Nobody connects to it, so it has no address.
     ///
     /// @param maxLevel the highest feature level of a cluster that its release supports
-    public static RpcChannelFactory withoutCluster(Dialer dialer, ClusterKey key, int maxLevel) {
+    public static RpcChannelFactory withoutCluster(Dialer dialer, KeyRing keys, int maxLevel) {
         var self = new PeerIdentity(-1, "", new HostPort("", 0), maxLevel);
-        return new RpcChannelFactory(dialer, key, () -> self);
+        return new RpcChannelFactory(dialer, keys, () -> self);
     }
 
     /// From now on, requests are only sent to nodes that support this feature level of the cluster.
@@ -66,8 +67,8 @@ public final class RpcChannelFactory {
         return dialer;
     }
 
-    ClusterKey key() {
-        return key;
+    List<ClusterKey> keys() {
+        return keys.all();
     }
 
     PeerIdentity localIdentity() {

@@ -76,6 +76,7 @@ final class RpcConnection implements DialHandler {
     private @Nullable OutboundConnection connection;
     private @Nullable Handshake remoteHandshake;
     private byte[] keyingMaterial = Handshake.NOT_ENCRYPTED;
+    private List<ClusterKey> provedKeys = List.of();
     private Loop.@Nullable Timer deadline;
     private @Nullable PushListener pushListener;
 
@@ -112,6 +113,7 @@ final class RpcConnection implements DialHandler {
         nextCorrelationId = (nextCorrelationId + 1) & Integer.MAX_VALUE;
         pendingRequests.add(request);
         if (stage == Stage.READY) {
+            proveChangedKeys();
             send(request.frame());
         } else {
             queuedBytes += request.sizeBytes();
@@ -142,6 +144,7 @@ final class RpcConnection implements DialHandler {
                     FailureKind.CONNECTION_LOST,
                     "%s does not read: %d bytes are unsent".formatted(address, unsentBytes())));
         } else if (stage == Stage.READY) {
+            proveChangedKeys();
             send(frame);
         } else {
             queuedOneWay.add(frame);
@@ -301,10 +304,26 @@ final class RpcConnection implements DialHandler {
 
     /// Proves that this node knows the cluster key.
     private void sendProof(Handshake server) {
-        var request = RpcHeader.newRequest(PeerApi.AUTHENTICATE, ClusterKey.PROOF_BYTES);
-        request.put(Handshake.proof(factory.key(), Side.CLIENT, localHandshake, server, keyingMaterial));
         stage = Stage.PROOF_SENT;
-        send(OutboundFrame.of(request.flip()));
+        send(OutboundFrame.of(proofs(PeerApi.AUTHENTICATE, server)));
+    }
+
+    /// Without a proof of the next key, the server would close this connection when it drops the key in use.
+    @SuppressWarnings("ReferenceEquality") // a ring returns the same list until its keys change
+    private void proveChangedKeys() {
+        if (provedKeys == factory.keys() || remoteHandshake == null) return;
+        var request = proofs(PeerApi.NEW_PROOFS, remoteHandshake);
+        RpcHeader.setCorrelationId(request, RpcHeader.ONE_WAY_CORRELATION_ID);
+        send(OutboundFrame.of(request));
+    }
+
+    /// A request with a proof for each key of this node.
+    private ByteBuffer proofs(PeerApi api, Handshake server) {
+        provedKeys = factory.keys();
+        var request = RpcHeader.newRequest(api, provedKeys.size() * ClusterKey.PROOF_BYTES);
+        for (var key : provedKeys)
+            request.put(Handshake.proof(key, Side.CLIENT, localHandshake, server, keyingMaterial));
+        return request.flip();
     }
 
     /// Handles the response to the proof of this node: a refusal, or the proof of the server.
@@ -316,8 +335,10 @@ final class RpcConnection implements DialHandler {
         }
         var proof = new byte[ClusterKey.PROOF_BYTES];
         response.get(proof);
-        if (!MessageDigest.isEqual(
-                Handshake.proof(factory.key(), Side.SERVER, localHandshake, remoteHandshake, keyingMaterial), proof)) {
+        var server = remoteHandshake;
+        if (provedKeys.stream()
+                .map(key -> Handshake.proof(key, Side.SERVER, localHandshake, server, keyingMaterial))
+                .noneMatch(expected -> MessageDigest.isEqual(expected, proof))) {
             refuse(Handshake.keyMismatch(localHandshake.identity(), remoteHandshake.identity()));
             return;
         }
@@ -325,6 +346,7 @@ final class RpcConnection implements DialHandler {
         if (connection != null) connection.setMaxFrameBytes(Integer.MAX_VALUE);
         stage = Stage.READY;
         queuedBytes = 0;
+        proveChangedKeys();
         pendingRequests.forEach(request -> send(request.frame()));
         queuedOneWay.forEach(this::send);
         queuedOneWay.clear();

@@ -1,10 +1,14 @@
 package io.millrace.rpc;
 
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.net.Connection;
 import io.millrace.net.Loop;
 import io.millrace.rpc.Handshake.Side;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The server side of the [Handshake] on one connection. Belongs to the event loop of the connection.
@@ -15,16 +19,20 @@ final class ServerHandshake {
 
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
-    private final ClusterKey key;
+    private final KeyRing keys;
     private final Connection connection;
     private final Loop.Timer deadline;
     private @Nullable Handshake clientHandshake;
     private @Nullable Handshake serverHandshake;
     private @Nullable PeerIdentity authenticatedPeer;
     private String refusal = "";
+    private byte[] keyingMaterial = Handshake.NOT_ENCRYPTED;
 
-    ServerHandshake(ClusterKey key, Connection connection) {
-        this.key = key;
+    /// The latest proofs of the client. One may be for a key that this node gets only later.
+    private List<byte[]> proofs = List.of();
+
+    ServerHandshake(KeyRing keys, Connection connection) {
+        this.keys = keys;
         this.connection = connection;
         deadline =
                 connection.loop().schedule(Handshake.TIMEOUT_NS, () -> connection.close("not authenticated in time"));
@@ -50,29 +58,60 @@ final class ServerHandshake {
         return response.flip();
     }
 
-    /// Handles the client's proof. The response has a refusal, which is empty when the proof is valid, and then
-    /// the proof of this node.
-    ByteBuffer onAuthenticate(ByteBuffer proof) {
+    /// Handles the client's proofs. The response has a refusal, which is empty when a proof is valid, and then
+    /// the proof of this node for the same key.
+    ByteBuffer onAuthenticate(ByteBuffer request) {
         if (clientHandshake == null || serverHandshake == null)
             throw new IllegalArgumentException("a proof without a handshake");
         if (!refusal.isEmpty()) throw new IllegalArgumentException("a request after the refusal");
-        var received = new byte[ClusterKey.PROOF_BYTES];
-        proof.get(received);
-        var keyingMaterial = clientHandshake.encrypts() ? connection.keyingMaterial() : Handshake.NOT_ENCRYPTED;
-        boolean isValid = MessageDigest.isEqual(
-                Handshake.proof(key, Side.CLIENT, clientHandshake, serverHandshake, keyingMaterial), received);
-        if (isValid) {
-            authenticatedPeer = clientHandshake.identity();
-            deadline.cancel();
+        onProofs(request);
+        if (clientHandshake.encrypts()) keyingMaterial = connection.keyingMaterial();
+        var client = clientHandshake.identity();
+        var known = keys.all();
+        var key = known.stream().filter(this::isProved).findFirst();
+        var serverProof = EMPTY.duplicate();
+        if (key.isEmpty()) {
+            refusal = Handshake.keyMismatch(client, serverHandshake.identity());
+        } else if (client.nodeId() < 0 && !key.get().equals(known.getFirst())) {
+            refusal = Handshake.keyNotInUse(serverHandshake.identity());
         } else {
-            refusal = Handshake.keyMismatch(clientHandshake.identity(), serverHandshake.identity());
+            authenticatedPeer = client;
+            deadline.cancel();
+            serverProof = ByteBuffer.wrap(proof(key.get(), Side.SERVER));
         }
-        var serverProof = isValid
-                ? ByteBuffer.wrap(Handshake.proof(key, Side.SERVER, clientHandshake, serverHandshake, keyingMaterial))
-                : EMPTY.duplicate();
         var response = ByteBuffer.allocate(Handshake.textSizeBytes(refusal) + serverProof.remaining());
         Handshake.writeText(refusal, response);
         return response.put(serverProof).flip();
+    }
+
+    /// Replaces the proofs of the client.
+    void onProofs(ByteBuffer request) {
+        var received = new ArrayList<byte[]>();
+        do {
+            received.add(new byte[ClusterKey.PROOF_BYTES]);
+            request.get(received.getLast());
+        } while (request.hasRemaining() && received.size() < Handshake.MAX_PROOFS);
+        proofs = received;
+    }
+
+    /// Closes the connection unless the client has proved a key that this node still has.
+    void closeUnlessProved() {
+        if (keys.all().stream().noneMatch(this::isProved)) connection.close("the token of the cluster was replaced");
+    }
+
+    /// Runs [#closeUnlessProved] on the event loop of the connection. Any thread.
+    void onKeysChanged() {
+        connection.loop().execute(this::closeUnlessProved);
+    }
+
+    private boolean isProved(ClusterKey key) {
+        var expected = proof(key, Side.CLIENT);
+        return proofs.stream().anyMatch(proof -> MessageDigest.isEqual(expected, proof));
+    }
+
+    private byte[] proof(ClusterKey key, Side side) {
+        return Handshake.proof(
+                key, side, requireNonNull(clientHandshake), requireNonNull(serverHandshake), keyingMaterial);
     }
 
     /// The identity of the client, once it has authenticated itself.

@@ -16,7 +16,8 @@
 /// - Client: [RpcChannelFactory], [RpcChannel], [RpcConnection], [PendingRequest], [RpcResult], [HostResolver]
 /// - Server: [PeerServer], [PeerHandler], [RpcCaller], [PeerConnection], [PeerAuthenticationListener],
 ///   [LoopAffinity]
-/// - Authentication: [ClusterKey], [PeerIdentity], [Handshake], [ServerHandshake], [RefusalLogLimiter]
+/// - Authentication: [ClusterKey], [KeyRing], [PeerIdentity], [Handshake], [ServerHandshake], [RefusalLogLimiter]
+/// - Stored secrets: [SealedText]
 /// - Message formats: [PeerApi], [RpcHeader], [KafkaFrames], [UserRequest]
 /// - Kafka requests to other brokers: [BrokerClient], [RemoteBrokerClient]
 ///

@@ -123,7 +123,7 @@ final class TestNode implements AutoCloseable {
     private TestNode(int id, String clusterId, ClusterKey key, Clock clock, FrameHandler kafka) {
         loops = EventLoopGroup.start(2, clock, NetLimits.defaults(), new Gauges());
         self = new PeerIdentity(id, clusterId, new HostPort("127.0.0.1", 1));
-        server = new PeerServer(key, () -> self, kafka, new PeerAuthenticationListener() {
+        server = new PeerServer(KeyRing.of(key), () -> self, kafka, new PeerAuthenticationListener() {
             @Override
             public void onAuthenticated(int nodeId, HostPort address) {
                 authenticated.add(nodeId);
@@ -135,7 +135,7 @@ final class TestNode implements AutoCloseable {
             }
         });
         server.registerHandler(PeerApi.CONTROLLER_COMMAND, (_, body) -> Promise.completed(copy(body)));
-        channelFactory = new RpcChannelFactory(loops, key, () -> self);
+        channelFactory = new RpcChannelFactory(loops, server.keys(), () -> self);
         try {
             listener = loops.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "CLUSTER", server);
         } catch (IOException e) {

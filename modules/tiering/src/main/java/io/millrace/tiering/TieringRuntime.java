@@ -21,6 +21,7 @@ import io.millrace.tiering.lead.ShardTiering;
 import io.millrace.tiering.report.StorageQueries;
 import java.time.Duration;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 
 /// The tiering of one node: connects the object store with the partitions of each event loop.
@@ -29,7 +30,9 @@ public final class TieringRuntime {
     /// The object store of a node, and how to use it.
     ///
     /// @param generation the number of the recovery that has made the quorum; 0 for the original quorum
-    public record Setup(RetryingStore store, TieringConfig config, int generation) {}
+    /// @param sealSecrets encrypts the secrets in the metadata, for a backup
+    public record Setup(
+            RetryingStore store, TieringConfig config, int generation, UnaryOperator<ClusterImage> sealSecrets) {}
 
     /// An unfinished restore of a topic stops deletions too. After this time it counts as a hold.
     private static final long MAX_RESTORE_MS = Duration.ofHours(6).toMillis();
@@ -59,7 +62,7 @@ public final class TieringRuntime {
                 shards,
                 shard -> new StoreAccess(shard, context, store, check, holds, setup.config(), seed(idGenerator.get())));
         this.first = access.all().getFirst();
-        this.backups = new Backups(first, shards, topics);
+        this.backups = new Backups(first, shards, topics, setup.sealSecrets());
         Supplier<TransferPace.Writes> writes = () -> TransferPace.Writes.of(context.logDirectories());
         var limits = setup.config().limits();
         var shared = new ShardTiering.Shared(

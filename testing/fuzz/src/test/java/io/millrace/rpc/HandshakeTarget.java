@@ -35,7 +35,7 @@ public final class HandshakeTarget implements FuzzTarget {
 
     private final ClusterKey key = ClusterKey.parse("ab".repeat(32));
     private final Handshake serverHandshake = Handshake.of(SERVER, new SecureRandom());
-    private final PeerServer server = new PeerServer(key, () -> SERVER, new Unreachable(), (_, _) -> {
+    private final PeerServer server = new PeerServer(KeyRing.of(key), () -> SERVER, new Unreachable(), (_, _) -> {
         throw new AssertionError("a node was authenticated without the key");
     });
 
@@ -82,7 +82,7 @@ public final class HandshakeTarget implements FuzzTarget {
         client.write(written);
         assertEquals(client, Handshake.read(written.flip()));
 
-        var handshake = new ServerHandshake(key, new Inbound());
+        var handshake = new ServerHandshake(KeyRing.of(key), new Inbound());
         var response = handshake.onHandshake(bytes, serverHandshake, CLUSTER_LEVEL);
         assertEquals(handshake.refusal(), Handshake.readText(response));
         assertEquals(serverHandshake, Handshake.read(response));

@@ -100,7 +100,7 @@ public final class DelegationTokenHandlers {
         var lifetime = new TokenLifetime(maxMs, initialMs);
         boolean isStoredUser = context.connectionState().isStoredUser();
         var command = new CreateDelegationToken(
-                newIds.get(), client.toString(), isStoredUser, owner.toString(), renewers, lifetime);
+                secrets.newId(newIds.get()), client.toString(), isStoredUser, owner.toString(), renewers, lifetime);
         return change(
                 context,
                 withGroups(context, command),

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /// The options of commands that issue certificates, and the authority of the cluster, which issues them. It
@@ -34,29 +35,31 @@ final class Issuer {
     @Option(names = "--json", description = "Print one JSON document instead of text.")
     private boolean json;
 
-    private CertificateAuthority authority() throws CommandException {
-        return NodeDataDir.readToken(data)
-                .map(CertificateAuthority::ofCluster)
-                .orElseThrow(() -> CommandException.notFound(
-                        data.toAbsolutePath().normalize() + " is not the data directory of a node",
-                        "name the data directory of a node: --data DIR"));
+    /// Two while the token is being replaced. Then the last issues certificates, so that they stay valid.
+    private List<CertificateAuthority> authorities() throws CommandException {
+        var tokens = NodeDataDir.readTokens(data);
+        if (tokens.isEmpty())
+            throw CommandException.notFound(
+                    data.toAbsolutePath().normalize() + " is not the data directory of a node",
+                    "name the data directory of a node: --data DIR");
+        return tokens.stream().map(CertificateAuthority::ofCluster).toList();
     }
 
     /// Replaces a certificate of this cluster and its key. The same users can read the file.
     int renew(Path file, CliCommand command) throws CommandException {
         var existing = CertifiedKey.parse(read(file)).chain();
-        if (!authority().hasKeyOf(existing.getLast()))
+        if (authorities().stream().noneMatch(authority -> authority.hasKeyOf(existing.getLast())))
             throw CommandException.failed(
                     "the cluster has not issued %s, and who trusts its issuer would refuse a new one".formatted(file),
                     "renew it where it was issued; if that was another cluster, name a data directory of it: "
-                            + "--data DIR");
+                            + "--data DIR. If the token was replaced since, use millrace cert issue");
         return issue(CertificateSubject.of(existing.getFirst()), file, command);
     }
 
     /// Issues a certificate and writes it with its key to a file. Only its owner can read a new file.
     int issue(CertificateSubject subject, Path file, CliCommand command) throws CommandException {
         if (days < 1) throw CommandException.usage("--days must be at least 1");
-        var issued = authority().issue(subject, Instant.now(), Duration.ofDays(days));
+        var issued = authorities().getLast().issue(subject, Instant.now(), Duration.ofDays(days));
         try {
             SecretFile.replace(file, issued.toPem());
         } catch (IOException e) {

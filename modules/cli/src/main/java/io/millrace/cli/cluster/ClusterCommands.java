@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
             ClusterBalance.class,
             ClusterInvite.class,
             ClusterUpgrade.class,
-            ClusterRecover.class
+            ClusterRecover.class,
+            ClusterReplaceToken.class
         })
 public final class ClusterCommands {}

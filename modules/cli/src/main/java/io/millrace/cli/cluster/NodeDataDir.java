@@ -6,9 +6,11 @@ import io.millrace.model.UserText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Reads a node's data directory: its id, the cluster's join token, and the addresses of the cluster's nodes.
 ///
@@ -20,6 +22,7 @@ public record NodeDataDir(int nodeId, String token, SortedMap<Integer, String> a
     private static final String IDENTITY_FILE = "meta.properties";
     private static final String NODE_ID_KEY = "node.id=";
     private static final String TOKEN_FILE = "cluster.key";
+    private static final String NEXT = "next ";
     private static final String ADDRESSES_FILE = "cluster.nodes";
     private static final String OPTIONS_FILE = "invite.options";
 
@@ -55,10 +58,17 @@ public record NodeDataDir(int nodeId, String token, SortedMap<Integer, String> a
 
     /// The token alone, which exists even if the first start of the node did not complete.
     public static Optional<String> readToken(Path directory) throws CommandException {
+        return readTokens(directory).stream().findFirst();
+    }
+
+    /// The token in use, and the next token while it is being replaced. Empty if the directory has none.
+    public static List<String> readTokens(Path directory) throws CommandException {
         var file = directory.resolve(TOKEN_FILE);
-        if (!Files.exists(file)) return Optional.empty();
+        if (!Files.exists(file)) return List.of();
         try {
-            return UserText.decode(Files.readAllBytes(file)).lines().findFirst();
+            var lines = UserText.decode(Files.readAllBytes(file)).lines().toList();
+            var next = lines.stream().filter(line -> line.startsWith(NEXT)).map(line -> line.substring(NEXT.length()));
+            return Stream.concat(lines.stream().limit(1), next).toList();
         } catch (IOException e) {
             throw ErrorExplanation.ofFile(e, file);
         }

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.millrace.model.link.SourceConfig;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -19,8 +22,8 @@ class LinkSecretsTest {
     private static final Uuid LINK = new Uuid(1, 2);
     private static final SourceConfig CONFIG = SourceFixture.config("a=hunter2 ü", "b=" + "x".repeat(70_000), "c=");
 
-    private final LinkSecrets secrets = new LinkSecrets(ClusterKey.parse("1".repeat(64)));
-    private final LinkSecrets others = new LinkSecrets(ClusterKey.parse("2".repeat(64)));
+    private final LinkSecrets secrets = new LinkSecrets(KeyRing.of(ClusterKey.parse("1".repeat(64))));
+    private final LinkSecrets others = new LinkSecrets(KeyRing.of(ClusterKey.parse("2".repeat(64))));
     private final String sealed = secrets.seal(CONFIG, LINK, new Uuid(3, 4));
 
     @Test
@@ -48,5 +51,18 @@ class LinkSecretsTest {
     void noSettingsNeedNoKey() {
         assertEquals("", secrets.seal(SourceConfig.NONE, LINK, new Uuid(3, 4)));
         assertEquals(Optional.of(SourceConfig.NONE), others.open("", LINK));
+    }
+
+    @Test
+    void aLoginThatIsSealedBetweenTheStepsOutlastsTheReplacementOfTheToken() {
+        var next = ClusterKey.parse("2".repeat(64));
+        var between = new LinkSecrets(new KeyRing(List.of(ClusterKey.parse("1".repeat(64)), next)));
+        var login = new SourceConfig(new TreeMap<>(Map.of("sasl.jaas.config", "secret")));
+        var link = new Uuid(5, 5);
+        var sealed = between.seal(login, link, link);
+
+        assertEquals(Optional.of(login), between.open(secrets.seal(login, link, link), link));
+        assertEquals(Optional.of(login), others.open(sealed, link));
+        assertEquals(Optional.empty(), secrets.open(sealed, link));
     }
 }

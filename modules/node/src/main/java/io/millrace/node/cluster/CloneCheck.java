@@ -5,7 +5,7 @@ import io.millrace.log.directory.NodeIdentity;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.node.recovery.Generation;
 import io.millrace.node.startup.StartupException;
-import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcResult;
 import java.nio.ByteBuffer;
@@ -25,10 +25,10 @@ final class CloneCheck {
     private CloneCheck() {}
 
     /// @param lastAddress where the last process with this data directory listened for other nodes
-    static void run(NodeIdentity self, HostPort lastAddress, ClusterKey key, EventLoopGroup loops)
+    static void run(NodeIdentity self, HostPort lastAddress, KeyRing keys, EventLoopGroup loops)
             throws StartupException {
         try (var channel =
-                ClusterJoin.channels(loops, key).openToAnyNode(lastAddress, "clone check", loops.control())) {
+                ClusterJoin.channels(loops, keys).openToAnyNode(lastAddress, "clone check", loops.control())) {
             var result = channel.sendFromAnyThread(PeerApi.DESCRIBE_QUORUM, ByteBuffer.allocate(0), TIMEOUT)
                     .join();
             if (result instanceof RpcResult.Response(var other, var _)

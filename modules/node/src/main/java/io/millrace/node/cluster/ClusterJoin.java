@@ -12,6 +12,7 @@ import io.millrace.node.recovery.Generation;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.JoinResult;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.RpcChannelFactory;
 import java.net.InetAddress;
@@ -47,7 +48,7 @@ final class ClusterJoin {
     static Joined join(HostPort memberAddress, ClusterKey key, Clock clock)
             throws StartupException, InterruptedException {
         try (var loops = EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE)) {
-            var channels = channels(loops, key);
+            var channels = channels(loops, KeyRing.of(key));
             var directory = Uuid.randomUuid();
             long startNs = clock.monotonicNs();
             long loggedNs = startNs - LOG_INTERVAL.toNanos();
@@ -76,8 +77,8 @@ final class ClusterJoin {
     }
 
     /// Channels of a node that does not belong to a cluster yet.
-    static RpcChannelFactory channels(EventLoopGroup loops, ClusterKey key) {
-        return RpcChannelFactory.withoutCluster(loops, key, ClusterLevel.NEWEST.number());
+    static RpcChannelFactory channels(EventLoopGroup loops, KeyRing keys) {
+        return RpcChannelFactory.withoutCluster(loops, keys, ClusterLevel.NEWEST.number());
     }
 
     /// Refuses to join a remote member that advertises a loopback address: this node could not connect to it

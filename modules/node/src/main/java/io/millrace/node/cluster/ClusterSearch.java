@@ -18,7 +18,7 @@ import io.millrace.node.startup.DeferredFrameHandler;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.peer.PeerAddresses;
-import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerAuthenticationListener;
 import io.millrace.rpc.PeerIdentity;
@@ -61,7 +61,7 @@ public final class ClusterSearch {
     private Formation formation;
     private final Clock clock;
     private final Pause pause;
-    private final ClusterKey key;
+    private final KeyRing keys;
 
     /// Takes the place of a cluster id in handshakes, so that members of a cluster are refused and reported.
     private final String process;
@@ -77,7 +77,7 @@ public final class ClusterSearch {
         this.config = config;
         this.options = options;
         this.clock = clock;
-        this.key = options.key().orElseGet(NodeCredentials::newKey);
+        this.keys = KeyRing.of(options.key().orElseGet(NodeCredentials::newKey));
         this.formation = new Formation(
                 options.isNewCluster() ? PeerList.NONE : options.peers(),
                 config.values().get(ServerSettings.AWAIT_SECOND_NODE),
@@ -130,7 +130,7 @@ public final class ClusterSearch {
     /// Empty if this node has to listen at another address first.
     private Optional<JoinOptions> search(EventLoopGroup loops, Duration interval)
             throws StartupException, InterruptedException, IOException {
-        var channels = ClusterJoin.channels(loops, key);
+        var channels = ClusterJoin.channels(loops, keys);
         var recognition = new SelfRecognition(
                 config,
                 ownAnswer(),
@@ -240,7 +240,7 @@ public final class ClusterSearch {
     private @Nullable Listener listen(EventLoopGroup loops) throws StartupException {
         var address = config.clusterListener();
         var self = new PeerIdentity(-1, process, address, ClusterLevel.NEWEST.number());
-        var server = new PeerServer(key, () -> self, new DeferredFrameHandler(), new PeerAuthenticationListener() {
+        var server = new PeerServer(keys, () -> self, new DeferredFrameHandler(), new PeerAuthenticationListener() {
             @Override
             public void onAuthenticated(int nodeId, HostPort nodeAddress) {}
 

@@ -9,6 +9,7 @@ import io.millrace.net.NetLimits;
 import io.millrace.node.recovery.Generation;
 import io.millrace.node.startup.StartupException;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.RpcResult;
@@ -77,7 +78,8 @@ final class JoinOptionsCheck {
     /// member of a cluster that has lost a node, and might stop ([ClusterConflict]).
     private static RpcResult connect(HostPort address, ClusterKey key, Duration wait, Clock clock) {
         try (var loops = EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE);
-                var channel = ClusterJoin.channels(loops, key).openToAnyNode(address, "joining", loops.get(0))) {
+                var channel =
+                        ClusterJoin.channels(loops, KeyRing.of(key)).openToAnyNode(address, "joining", loops.get(0))) {
             return channel.sendFromAnyThread(PeerApi.DESCRIBE_QUORUM, ByteBuffer.allocate(0), wait)
                     .join();
         }

@@ -86,11 +86,14 @@ public record NodeCredentials(NodeIdentity identity, ClusterKeyFile keyFile, Ori
                     "the data in %s belongs to node %d, not to node %d: set node.id=%2$d or choose another --data"
                             .formatted(dir, identity.nodeId(), config.nodeId()));
         if (keyFile.isEmpty()) return withNewKeyFile(config, joinOptions, identity);
-        if (joinOptions.key().isPresent()
-                && !joinOptions.key().get().equals(keyFile.get().key()))
+        var given = joinOptions.key().orElse(keyFile.get().key());
+        if (!keyFile.get().knows(given))
             throw StartupException.of(
-                    "the data in %s belongs to a different cluster than --token: choose another --data for a new node"
+                    "the data in %s belongs to a different cluster than --token: choose another --data for a new node. If this node has missed a replacement of the token, delete its cluster.key and start it again"
                             .formatted(dir));
+        if (!keyFile.get().keys().contains(given))
+            LOG.warn(
+                    "the token in the options was replaced, and is ignored; `millrace cluster invite` prints the new token");
         int keyFileNodeId = keyFile.get().nodeId();
         if (keyFileNodeId != identity.nodeId())
             throw StartupException.of(

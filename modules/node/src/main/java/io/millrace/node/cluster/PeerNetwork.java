@@ -27,7 +27,7 @@ import io.millrace.quorum.peer.PeerAddressFile;
 import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.quorum.ratis.ElectionTimes;
 import io.millrace.quorum.ratis.RatisStorage;
-import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerHandler;
 import io.millrace.rpc.PeerIdentity;
@@ -95,17 +95,16 @@ public final class PeerNetwork implements AutoCloseable {
                     : "";
             var advertisedAddress = advertisedAddress(config, defaultHost, address.getPort());
             var lastAddress = peerAddresses.addressOf(identity.nodeId());
+            var keys = new KeyRing(credentials.keyFile().keys());
             if (lastAddress.isPresent() && !peerAddresses.others().isEmpty())
-                CloneCheck.run(
-                        identity, lastAddress.get(), credentials.keyFile().key(), loops);
+                CloneCheck.run(identity, lastAddress.get(), keys, loops);
             if (!peerAddresses.others().isEmpty()) peerAddresses.updateOwn(advertisedAddress);
             var qualifiedId = Generation.read(new LocalDisk(), dataDir).qualify(identity.clusterId());
             var self =
                     new PeerIdentity(identity.nodeId(), qualifiedId, advertisedAddress, ClusterLevel.NEWEST.number());
             boolean isNewCluster = credentials.origin() instanceof Origin.NewCluster;
             var conflict = new ClusterConflict(dataDir, identity.clusterId(), peerAddresses, isNewCluster, clock);
-            var key = credentials.keyFile().key();
-            var peerServer = new PeerServer(key, () -> self, partitionHandler, conflict);
+            var peerServer = new PeerServer(keys, () -> self, partitionHandler, conflict);
             var context = new QuorumContext(
                     identity.nodeId(),
                     identity.clusterId(),
@@ -117,7 +116,7 @@ public final class PeerNetwork implements AutoCloseable {
                             new ElectionTimes(
                                     ServerSettings.electionTimeout(config.values()),
                                     config.values().get(OutageSettings.RESTART_WAIT))),
-                    new RpcChannelFactory(loops, key, () -> self),
+                    new RpcChannelFactory(loops, keys, () -> self),
                     peerServer,
                     peerAddresses,
                     config.values().get(ServerSettings.SESSION_TIMEOUT));
@@ -172,26 +171,29 @@ public final class PeerNetwork implements AutoCloseable {
     }
 
     /// Lets this node take part in recoveries of the quorum. The result has to be started.
-    ///
-    /// @param key the key of the cluster
-    public GenerationWatch serveRecoveries(RecoveryParticipant participant, EventLoopGroup loops, ClusterKey key) {
+    public GenerationWatch serveRecoveries(RecoveryParticipant participant, EventLoopGroup loops) {
         registerHandler(PeerApi.DESCRIBE_SURVIVOR, participant::onDescribe);
         registerHandler(PeerApi.RECOVER_QUORUM, participant::onRecover);
         var watch = new GenerationWatch(
-                participant, context.peerAddresses(), ClusterJoin.channels(loops, key), loops.control());
+                participant, context.peerAddresses(), ClusterJoin.channels(loops, keys()), loops.control());
         conflict.setOtherClusterListener(watch::onRefusedNode);
         return watch;
     }
 
     /// Looks for moved nodes and other clusters. The result has to be run.
-    public PeerWatch watchPeers(JoinOptions options, Quorum quorum, EventLoopGroup loops, ClusterKey key) {
+    public PeerWatch watchPeers(JoinOptions options, Quorum quorum, EventLoopGroup loops) {
         return new PeerWatch(
                 context,
                 options.seeds(),
                 conflict,
-                ClusterJoin.channels(loops, key),
+                ClusterJoin.channels(loops, keys()),
                 loops.control(),
                 () -> quorum.peers().hadQuorumContactWithin(Quorum.MIN_SESSION_TIMEOUT, Long.MAX_VALUE));
+    }
+
+    /// The keys that this node proves and accepts.
+    public KeyRing keys() {
+        return context.peerServer().keys();
     }
 
     /// Detects that another cluster has the address of this new one.

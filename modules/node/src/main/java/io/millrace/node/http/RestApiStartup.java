@@ -40,7 +40,7 @@ import io.millrace.node.startup.StartupException;
 import io.millrace.node.tls.ListenerTls;
 import io.millrace.node.token.SavedKeys;
 import io.millrace.request.login.PasswordChecks;
-import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerApi;
 import io.millrace.wire.BuildInfo;
 import java.net.InetSocketAddress;
@@ -124,10 +124,10 @@ public final class RestApiStartup {
     }
 
     /// The console's single sign-on; empty if the settings name no provider.
-    public Optional<OidcLogin> singleSignOn(ClusterKey key) throws StartupException {
+    public Optional<OidcLogin> singleSignOn(KeyRing keys) throws StartupException {
         return OidcSettings.isEnabled(config.values())
                 ? Optional.of(new OidcLogin(
-                        config.values(), key, new StoredRevocations(peers.quorum(), loops.getFirst()), clock))
+                        config.values(), keys, new StoredRevocations(peers.quorum(), loops.getFirst()), clock))
                 : Optional.empty();
     }
 

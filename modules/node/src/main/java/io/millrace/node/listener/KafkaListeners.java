@@ -197,7 +197,9 @@ public final class KafkaListeners {
             return broker.saslFrameHandlers().apply(current, checks);
         }
         var tls = listener.tls();
-        return tls == null ? broker.frameHandler() : new CertificateFrameHandler(broker.frameHandler(), tls::principal);
+        return tls == null
+                ? broker.frameHandler()
+                : new CertificateFrameHandler(broker.frameHandler(), tls::principal, tls::isReplaced);
     }
 
     /// @param isPermitted the value of `http.anonymous.ok`

@@ -1,13 +1,12 @@
 package io.millrace.node.recovery;
 
 import io.millrace.model.Clock;
+import io.millrace.node.command.CommandFailure;
 import io.millrace.node.logging.StderrLogProvider;
-import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.SystemClock;
 import io.millrace.quorum.Quorum;
 import java.io.Console;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,37 +32,17 @@ public final class RecoverCommand {
 
     /// @param args `cluster recover`, and the options
     public static void main(String[] args) throws InterruptedException {
-        int exitCode = 0;
-        try {
+        CommandFailure.exitAfter("cluster recover", () -> {
             var options = RecoverOptions.parse(List.of(args).subList(2, args.length));
             StderrLogProvider.install();
-            run(options);
-        } catch (RecoveryException e) {
-            System.err.println("millrace cluster recover: " + e.getMessage());
-            exitCode = e.exitCode();
-        } catch (StartupException e) {
-            System.err.println("millrace cluster recover: " + e.getMessage());
-            exitCode = RecoveryException.USAGE;
-        }
-        StderrLogProvider.flush();
-        System.exit(exitCode);
+            var clock = new SystemClock();
+            try (var survivors = Survivors.of(options.dataDir(), clock)) {
+                new RecoverCommand(options, survivors, clock).recover();
+            }
+        });
     }
 
-    private static void run(RecoverOptions options) throws RecoveryException, InterruptedException {
-        var clock = new SystemClock();
-        try (var survivors = Survivors.of(options.dataDir(), clock)) {
-            new RecoverCommand(options, survivors, clock).recover();
-        } catch (AccessDeniedException e) {
-            throw new RecoveryException(
-                    RecoveryException.FAILED,
-                    "no permission to read " + e.getFile(),
-                    "run this as the user of the node");
-        } catch (IOException e) {
-            throw new RecoveryException(RecoveryException.FAILED, String.valueOf(e.getMessage()), "");
-        }
-    }
-
-    private void recover() throws RecoveryException, IOException, InterruptedException {
+    private void recover() throws CommandFailure, IOException, InterruptedException {
         var plan = plan();
         var text = new PlanText(plan);
         if (!options.isJson()) text.lines().forEach(System.out::println);
@@ -77,7 +56,7 @@ public final class RecoverCommand {
     }
 
     /// A node notices only after the minimum session timeout that it has no quorum, also after its start.
-    private RecoveryPlan plan() throws RecoveryException, IOException, InterruptedException {
+    private RecoveryPlan plan() throws CommandFailure, IOException, InterruptedException {
         var reports = survivors.survey();
         long deadlineNs = clock.monotonicNs() + 2 * Quorum.MIN_SESSION_TIMEOUT.toNanos();
         while (reports.stream().anyMatch(SurvivorReport::hasQuorum) && clock.monotonicNs() - deadlineNs < 0) {
@@ -89,37 +68,37 @@ public final class RecoverCommand {
     }
 
     /// The user may take long to answer, and nodes may start meanwhile.
-    private void confirm(RecoveryPlan plan) throws RecoveryException, IOException, InterruptedException {
+    private void confirm(RecoveryPlan plan) throws CommandFailure, IOException, InterruptedException {
         var console = Optional.ofNullable(System.console())
                 .filter(Console::isTerminal)
-                .orElseThrow(() -> new RecoveryException(
-                        RecoveryException.USAGE,
+                .orElseThrow(() -> new CommandFailure(
+                        CommandFailure.USAGE,
                         "cannot ask for confirmation without a terminal",
                         "add --yes to confirm"));
         var answer = console.readLine(
                 "Make sure that the missing nodes (%s) are not just cut off from this machine. Make a new quorum without them? [y/N] ",
                 RecoveryPlan.format(plan.missing()));
         if (answer == null || !answer.strip().matches("(?i)y|yes"))
-            throw new RecoveryException(RecoveryException.FAILED, "nothing was changed", "");
+            throw new CommandFailure(CommandFailure.FAILED, "nothing was changed", "");
         var now = plan();
         if (!now.generation().equals(plan.generation())
                 || !now.survivors().equals(plan.survivors())
                 || now.last().hash() != plan.last().hash())
-            throw new RecoveryException(
-                    RecoveryException.FAILED,
+            throw new CommandFailure(
+                    CommandFailure.FAILED,
                     "nothing was changed, because nodes have started or stopped meanwhile",
                     "run this command again");
     }
 
-    private void awaitStart(RecoveryPlan plan) throws RecoveryException, IOException, InterruptedException {
+    private void awaitStart(RecoveryPlan plan) throws CommandFailure, IOException, InterruptedException {
         System.err.println("the running nodes start again with the new quorum; this goes on if you press Ctrl-C");
         long deadlineNs = clock.monotonicNs() + START_TIMEOUT.toNanos();
         for (var starting = survivors.findStarting(plan);
                 !starting.isEmpty();
                 starting = survivors.findStarting(plan)) {
             if (clock.monotonicNs() - deadlineNs > 0)
-                throw new RecoveryException(
-                        RecoveryException.UNREACHABLE,
+                throw new CommandFailure(
+                        CommandFailure.UNREACHABLE,
                         "these nodes have not started with the new quorum yet: " + RecoveryPlan.format(starting),
                         "their logs say why; start those that have stopped");
             Thread.sleep(POLL_INTERVAL);

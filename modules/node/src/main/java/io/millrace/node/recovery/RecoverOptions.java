@@ -1,5 +1,6 @@
 package io.millrace.node.recovery;
 
+import io.millrace.node.command.CommandFailure;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -9,7 +10,7 @@ record RecoverOptions(Path dataDir, boolean isDryRun, boolean isConfirmed, boole
     private static final String DATA = "--data";
 
     /// @param arguments those after `cluster recover`
-    static RecoverOptions parse(List<String> arguments) throws RecoveryException {
+    static RecoverOptions parse(List<String> arguments) throws CommandFailure {
         var dataDir = "data";
         boolean isDryRun = false;
         boolean isConfirmed = false;
@@ -36,7 +37,7 @@ record RecoverOptions(Path dataDir, boolean isDryRun, boolean isConfirmed, boole
         return new RecoverOptions(Path.of(dataDir), isDryRun, isConfirmed, isJson);
     }
 
-    private static RecoveryException usage(String problem) {
-        return new RecoveryException(RecoveryException.USAGE, problem + "; see millrace cluster recover --help", "");
+    private static CommandFailure usage(String problem) {
+        return new CommandFailure(CommandFailure.USAGE, problem + "; see millrace cluster recover --help", "");
     }
 }

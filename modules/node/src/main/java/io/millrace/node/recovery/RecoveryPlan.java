@@ -6,6 +6,7 @@ import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
+import io.millrace.node.command.CommandFailure;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,21 +28,21 @@ record RecoveryPlan(Generation generation, ClusterImage last, int lastNumber, lo
     record OfflinePartition(String topic, int partition, List<Integer> complete, List<Integer> surviving) {}
 
     /// @param reports of all running nodes, by ascending id. So the same nodes always give the same plan
-    /// @throws RecoveryException when there is a quorum, or can be one without a recovery, or no metadata is left
-    static RecoveryPlan of(List<SurvivorReport> reports) throws RecoveryException {
+    /// @throws CommandFailure when there is a quorum, or can be one without a recovery, or no metadata is left
+    static RecoveryPlan of(List<SurvivorReport> reports) throws CommandFailure {
         refuseIfMajorityRuns(reports);
         for (var report : reports)
             if (report.hasQuorum())
-                throw new RecoveryException(
-                        RecoveryException.FAILED,
+                throw new CommandFailure(
+                        CommandFailure.FAILED,
                         "node %d is in contact with a working metadata quorum: there is nothing to recover"
                                 .formatted(report.node()),
                         "see: millrace cluster quorum");
         var all = reports.stream().flatMap(report -> report.metadata().stream()).toList();
         var newest = SurvivingMetadata.newest(all)
                 .orElseThrow(
-                        () -> new RecoveryException(
-                                RecoveryException.FAILED,
+                        () -> new CommandFailure(
+                                CommandFailure.FAILED,
                                 "none of the running nodes has the metadata: nodes "
                                         + format(reports.stream()
                                                 .map(SurvivorReport::node)
@@ -52,8 +53,8 @@ record RecoveryPlan(Generation generation, ClusterImage last, int lastNumber, lo
                 .filter(report -> !removed.contains(report.node()))
                 .toList();
         if (members.isEmpty())
-            throw new RecoveryException(
-                    RecoveryException.FAILED,
+            throw new CommandFailure(
+                    CommandFailure.FAILED,
                     "the running nodes were removed from the cluster",
                     "run this on the machine of another node");
         var voter = members.stream()
@@ -83,7 +84,7 @@ record RecoveryPlan(Generation generation, ClusterImage last, int lastNumber, lo
     }
 
     /// Voters elect a controller by themselves, and lose nothing by that.
-    static void refuseIfMajorityRuns(List<SurvivorReport> reports) throws RecoveryException {
+    static void refuseIfMajorityRuns(List<SurvivorReport> reports) throws CommandFailure {
         int latest = reports.stream()
                 .mapToInt(report -> report.generation().number())
                 .max()
@@ -100,8 +101,8 @@ record RecoveryPlan(Generation generation, ClusterImage last, int lastNumber, lo
                     .filter(report.voters()::contains)
                     .toList();
             if (running.size() > report.voters().size() / 2)
-                throw new RecoveryException(
-                        RecoveryException.FAILED,
+                throw new CommandFailure(
+                        CommandFailure.FAILED,
                         "the metadata quorum has a majority: of the voters %s, these run: %s; there is nothing to recover"
                                 .formatted(format(report.voters()), format(running)),
                         "if they elect no controller, their logs say why; see: millrace cluster quorum");

@@ -8,9 +8,11 @@ import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.net.NetLimits;
+import io.millrace.node.command.CommandFailure;
 import io.millrace.node.startup.ClusterKeyFile;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.quorum.peer.PeerAddressFile;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.RpcChannel;
@@ -50,12 +52,12 @@ final class Survivors implements AutoCloseable {
     }
 
     /// The nodes that the node in a data directory knows, with itself.
-    static Survivors of(Path dataDir, Clock clock) throws RecoveryException, IOException {
+    static Survivors of(Path dataDir, Clock clock) throws CommandFailure, IOException {
         var identity = LogDirectory.identity(dataDir, new LocalDisk());
         var keyFile = ClusterKeyFile.read(dataDir);
         if (identity.isEmpty() || keyFile.isEmpty())
-            throw new RecoveryException(
-                    RecoveryException.NOT_FOUND,
+            throw new CommandFailure(
+                    CommandFailure.NOT_FOUND,
                     dataDir.toAbsolutePath().normalize() + " is not the data directory of a node",
                     "run this on the machine of a node that has survived, and name its data directory: --data DIR");
         int self = identity.get().nodeId();
@@ -63,8 +65,8 @@ final class Survivors implements AutoCloseable {
                 .addresses();
         var survivors =
                 new Survivors(identity.get(), EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE));
-        var factory =
-                RpcChannelFactory.withoutCluster(survivors.loops, keyFile.get().key(), ClusterLevel.NEWEST.number());
+        var factory = RpcChannelFactory.withoutCluster(
+                survivors.loops, new KeyRing(keyFile.get().keys()), ClusterLevel.NEWEST.number());
         for (int node :
                 Stream.concat(Stream.of(self), addresses.others().stream()).toList())
             addresses
@@ -76,8 +78,8 @@ final class Survivors implements AutoCloseable {
 
     /// The reports of all nodes that run, with their metadata, by ascending id.
     ///
-    /// @throws RecoveryException when the local node does not run, or one that runs cannot take part
-    List<SurvivorReport> survey() throws RecoveryException, IOException {
+    /// @throws CommandFailure when the local node does not run, or one that runs cannot take part
+    List<SurvivorReport> survey() throws CommandFailure, IOException {
         var running = new ArrayList<Integer>();
         for (var contact : sendToAll(
                         channels.keySet(), PeerApi.DESCRIBE_QUORUM, ByteBuffer.allocate(0), CONTACT_TIMEOUT)
@@ -85,15 +87,15 @@ final class Survivors implements AutoCloseable {
             if (!(contact.getValue() instanceof RpcResult.Response(var node, var _))
                     || !isMember(contact.getKey(), node)) continue;
             if (node.maxLevel() < ClusterLevel.RECOVERY.number())
-                throw new RecoveryException(
-                        RecoveryException.FAILED,
+                throw new CommandFailure(
+                        CommandFailure.FAILED,
                         "node %d runs a release that cannot take part in a recovery".formatted(node.nodeId()),
                         "restart it with the release of this command, then try again");
             running.add(node.nodeId());
         }
         if (!running.contains(local.nodeId()))
-            throw new RecoveryException(
-                    RecoveryException.UNREACHABLE,
+            throw new CommandFailure(
+                    CommandFailure.UNREACHABLE,
                     "node %d, which has this data directory, does not run".formatted(local.nodeId()),
                     "start it and every other node that has survived, as usual; run this again while they wait for the quorum");
         var reports = new ArrayList<SurvivorReport>();
@@ -113,7 +115,7 @@ final class Survivors implements AutoCloseable {
 
     /// Makes the survivors enter the new generation. The voter comes last: so every survivor knows the number of a
     /// quorum before it begins, and no later recovery that reaches one of them takes the same number.
-    void recover(RecoveryPlan plan, long nowMs) throws RecoveryException {
+    void recover(RecoveryPlan plan, long nowMs) throws CommandFailure {
         var generation = plan.generation();
         var others = plan.survivors().stream()
                 .filter(node -> node != generation.voter())
@@ -123,15 +125,15 @@ final class Survivors implements AutoCloseable {
         enter(List.of(generation.voter()), RecoveryParticipant.recoverRequest(generation, Optional.of(recovered)));
     }
 
-    private void enter(List<Integer> nodes, ByteBuffer request) throws RecoveryException {
+    private void enter(List<Integer> nodes, ByteBuffer request) throws CommandFailure {
         for (var result : sendToAll(nodes, PeerApi.RECOVER_QUORUM, request, TRANSFER_TIMEOUT)
                 .entrySet()) {
             var refusal = StandardCharsets.UTF_8
                     .decode(require(result.getKey(), result.getValue()).body())
                     .toString();
             if (!refusal.isEmpty())
-                throw new RecoveryException(
-                        RecoveryException.FAILED,
+                throw new CommandFailure(
+                        CommandFailure.FAILED,
                         "node %d has refused, because %s".formatted(result.getKey(), refusal),
                         "no metadata is lost by that; correct it or stop that node, then run this command again");
         }
@@ -162,12 +164,12 @@ final class Survivors implements AutoCloseable {
         return results;
     }
 
-    private static RpcResult.Response require(int node, RpcResult result) throws RecoveryException {
+    private static RpcResult.Response require(int node, RpcResult result) throws CommandFailure {
         return switch (result) {
             case RpcResult.Response response -> response;
             case RpcResult.Failed(var _, var reason) ->
-                throw new RecoveryException(
-                        RecoveryException.UNREACHABLE,
+                throw new CommandFailure(
+                        CommandFailure.UNREACHABLE,
                         "node %d has stopped responding: %s".formatted(node, reason),
                         "run this command again");
         };

@@ -23,7 +23,7 @@ public final class DryRun {
         try (var source = BackupSource.open(settings, clock, pause)) {
             var found = source.find(options.atMs(), settings);
             AccessControlCheck.check(settings, found.backup().image());
-            return new DryRun(Restore.plan(source, found, settings));
+            return new DryRun(Restore.plan(source, found, settings, options.key()));
         }
     }
 

@@ -9,14 +9,17 @@ import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.controller.RestoredMetadata;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.model.Result;
 import io.millrace.net.Loop;
 import io.millrace.node.startup.AccessControlCheck;
 import io.millrace.node.startup.BlockingLoopCall;
+import io.millrace.node.startup.ClusterKeyFile;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.Quorum;
+import io.millrace.rpc.ClusterKey;
 import io.millrace.tiering.TieringRuntime;
 import io.millrace.tiering.backup.BackupKey;
 import io.millrace.tiering.backup.StoredBackups;
@@ -60,7 +63,7 @@ public final class Restore implements AutoCloseable {
     /// What the store must still have at the takeover; null if the operator has named its owner.
     private StoredBackups.@Nullable Contents silent;
 
-    record Prepared(BackupSource source, RestorePlan plan, RestoredDefaults defaults, String report) {}
+    record Prepared(BackupSource source, RestorePlan plan, ClusterImage image, String report) {}
 
     private Restore(Path dataDir, boolean isReadOnly, Pause pause) {
         this.dataDir = dataDir;
@@ -122,18 +125,24 @@ public final class Restore implements AutoCloseable {
                     .skip(1)
                     .map(Path::of)
                     .toList());
-        prepared = plan(source, found, settings);
+        var stored = ClusterKeyFile.read(dataDir).map(ClusterKeyFile::key);
+        prepared = plan(source, found, settings, options.key().or(() -> stored));
     }
 
     /// Changes nothing.
-    static Prepared plan(BackupSource source, BackupSource.Found whole, ConfigValues settings)
+    static Prepared plan(BackupSource source, BackupSource.Found whole, ConfigValues settings, Optional<ClusterKey> key)
             throws StartupException, InterruptedException {
         boolean isReadOnly = settings.get(ObjectStoreSettings.READ_ONLY);
         var found = isReadOnly ? whole.withoutGroups() : whole;
         var plan = source.plan(found.backup(), isReadOnly);
         var report = new RestoreReport(source.location(), found, plan, isReadOnly);
         var defaults = new RestoredDefaults(plan.backup(), settings);
-        return new Prepared(source, plan, defaults, report.text() + defaults.report() + otherBackups(found));
+        var opened = BackupSecrets.open(defaults.image(), key);
+        return new Prepared(
+                source,
+                plan,
+                opened.image(),
+                report.text() + defaults.report() + opened.report() + otherBackups(found));
     }
 
     /// A copy of a bucket may have the backups of a restored cluster, and still name the owner before it.
@@ -171,7 +180,7 @@ public final class Restore implements AutoCloseable {
             files.begin(begun.plan().backup(), begun.report());
             if (!isReadOnly) files.markPlanned();
             files.createLog(
-                    RestoredMetadata.of(begun.defaults().image(), identity.clusterId(), identity.nodeId(), isReadOnly),
+                    RestoredMetadata.of(begun.image(), identity.clusterId(), identity.nodeId(), isReadOnly),
                     identity.nodeId());
         } catch (IOException e) {
             throw DataDirSetup.startupException(dataDir, e);

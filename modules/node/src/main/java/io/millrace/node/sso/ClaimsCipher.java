@@ -11,6 +11,7 @@ import com.nimbusds.jose.crypto.DirectDecrypter;
 import com.nimbusds.jose.crypto.DirectEncrypter;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.millrace.model.Clock;
+import io.millrace.rpc.KeyRing;
 import java.text.ParseException;
 import java.time.Duration;
 import java.util.List;
@@ -28,13 +29,20 @@ final class ClaimsCipher {
 
     private static final String PREFIX = HEADER.toBase64URL() + "..";
 
-    private final byte[] key;
+    private final KeyRing keys;
+    private final String purpose;
     private final Clock clock;
 
-    /// @param key 32 bytes that all nodes have, for one kind of claims only
-    ClaimsCipher(byte[] key, Clock clock) {
-        this.key = key;
+    /// @param purpose different for each kind of claims
+    ClaimsCipher(KeyRing keys, String purpose, Clock clock) {
+        this.keys = keys;
+        this.purpose = purpose;
         this.clock = clock;
+    }
+
+    /// Names the key, which changes with the token of the cluster.
+    String keyId() {
+        return keys.current().id().toString();
     }
 
     /// Whether a text looks like a result of [#encrypt].
@@ -64,7 +72,7 @@ final class ClaimsCipher {
         all.put("expiry_ms", clock.wallMs() + lifetime.toMillis());
         var object = new JWEObject(HEADER, new Payload(all));
         try {
-            object.encrypt(new DirectEncrypter(key));
+            object.encrypt(new DirectEncrypter(keys.current().derive(purpose)));
         } catch (JOSEException e) {
             throw new IllegalStateException("this JDK does not support AES-GCM", e);
         }
@@ -76,7 +84,7 @@ final class ClaimsCipher {
         if (!isEncrypted(text)) return Optional.empty();
         try {
             var object = JWEObject.parse(text);
-            object.decrypt(new DirectDecrypter(key));
+            object.decrypt(new DirectDecrypter(keys.current().derive(purpose)));
             var values = object.getPayload().toJSONObject();
             var remaining = Duration.ofMillis(JSONObjectUtils.getLong(values, "expiry_ms") - clock.wallMs());
             return remaining.isPositive() ? Optional.of(new Claims(values, remaining)) : Optional.empty();

@@ -30,7 +30,7 @@ import io.millrace.request.login.TokenVerifier;
 import io.millrace.request.login.TokenVerifier.Result.Invalid;
 import io.millrace.request.login.TokenVerifier.Result.Unknown;
 import io.millrace.request.login.TokenVerifier.Result.Valid;
-import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -80,8 +80,7 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
     /// Does not contact the provider, so a node starts while the provider is down.
     ///
     /// @throws StartupException when a setting is missing or invalid
-    public OidcLogin(ConfigValues values, ClusterKey key, RevokedSessions revoked, Clock clock)
-            throws StartupException {
+    public OidcLogin(ConfigValues values, KeyRing keys, RevokedSessions revoked, Clock clock) throws StartupException {
         this.clock = clock;
         this.revoked = revoked;
         client = OidcClient.read(values);
@@ -93,9 +92,9 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
         var settings =
                 String.join(" ", client.issuer().toString(), client.id(), userClaims.user(), userClaims.groups());
         if (userClaims.isPrefixReserved()) settings += " beside applications";
-        attempts = new ClaimsCipher(key.derive("console logins " + settings), clock);
-        renewals = new ClaimsCipher(key.derive("console renewals " + settings), clock);
-        sessionTokens = new SessionTokens(new ClaimsCipher(key.derive("console sessions " + settings), clock), revoked);
+        attempts = new ClaimsCipher(keys, "console logins " + settings, clock);
+        renewals = new ClaimsCipher(keys, "console renewals " + settings, clock);
+        sessionTokens = new SessionTokens(new ClaimsCipher(keys, "console sessions " + settings, clock), revoked);
         requests = new ProviderRequests();
     }
 
@@ -292,7 +291,7 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
 
         @Override
         public boolean hasKey(String signingKey) {
-            return provider.hasKey(signingKey);
+            return sessions.hasKey(signingKey) || provider.hasKey(signingKey);
         }
     }
 

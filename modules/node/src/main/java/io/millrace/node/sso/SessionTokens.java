@@ -34,16 +34,27 @@ final class SessionTokens implements TokenVerifier {
 
     @Override
     public Result verify(String token) {
+        // read first, so that a session is never taken for one of a later key
+        var keyId = cipher.keyId();
         return cipher.decrypt(token)
-                .map(this::userOf)
+                .map(claims -> userOf(claims, keyId))
                 .orElseGet(() -> new Result.Invalid("its console session has expired, or is not of this cluster"));
     }
 
-    private Result userOf(ClaimsCipher.Claims claims) {
+    @Override
+    public boolean hasKey(String signingKey) {
+        return signingKey.equals(cipher.keyId());
+    }
+
+    private Result userOf(ClaimsCipher.Claims claims, String keyId) {
         var session = idIn(claims).orElse(null);
         if (session != null && revoked.contains(session))
             return new Result.Invalid("its console session has logged out");
         return new Result.Valid(
-                claims.text("user"), claims.remaining(), InsertionOrdered.copyOf(claims.texts("groups")), session);
+                claims.text("user"),
+                claims.remaining(),
+                InsertionOrdered.copyOf(claims.texts("groups")),
+                session,
+                keyId);
     }
 }

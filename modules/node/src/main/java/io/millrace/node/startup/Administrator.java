@@ -4,7 +4,6 @@ import io.millrace.certificate.CertificateAuthority;
 import io.millrace.certificate.CertifiedKey;
 import io.millrace.certificate.SecretFile;
 import io.millrace.metadata.command.AccessCommand.AlterScramCredentials;
-import io.millrace.metadata.command.AccessCommand.ScramChange;
 import io.millrace.metadata.command.AccessCommand.SetAccessControl;
 import io.millrace.metadata.command.ControllerCommand;
 import io.millrace.metadata.command.ControllerResponse.Refused;
@@ -12,21 +11,16 @@ import io.millrace.metadata.image.AccessControlMode;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Endpoint;
-import io.millrace.metadata.image.ScramCredential;
-import io.millrace.metadata.image.ScramUser;
 import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.net.Loop;
 import io.millrace.quorum.Quorum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import org.apache.kafka.common.security.scram.internals.ScramFormatter;
-import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /// The first user of a cluster, without which nobody could log in and create others. Its files in the data
 /// directory have what clients need to log in as this user.
@@ -51,8 +45,6 @@ public record Administrator(Path dataDir, SettingsFiles files, boolean areUsersL
 
     public static final String NAME = AccessControlMode.ADMIN;
 
-    private static final String MECHANISM = ScramMechanism.SCRAM_SHA_512.mechanismName();
-    private static final int ITERATIONS = 8_192;
     private static final int PASSWORD_BYTES = 18;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -64,13 +56,17 @@ public record Administrator(Path dataDir, SettingsFiles files, boolean areUsersL
         };
     }
 
-    private static Path javaSettings(Path directory) {
+    static Path javaSettings(Path directory) {
         return directory.resolve("admin.properties");
     }
 
     /// The settings for librdkafka.
     public Path librdkafkaSettings() {
-        return dataDir.resolve("admin.conf");
+        return librdkafkaSettings(dataDir);
+    }
+
+    static Path librdkafkaSettings(Path directory) {
+        return directory.resolve("admin.conf");
     }
 
     /// The certificate of the cluster's authority, which clients trust.
@@ -78,7 +74,7 @@ public record Administrator(Path dataDir, SettingsFiles files, boolean areUsersL
         return authority(dataDir);
     }
 
-    private static Path authority(Path directory) {
+    static Path authority(Path directory) {
         return directory.resolve("ca.pem");
     }
 
@@ -103,12 +99,11 @@ public record Administrator(Path dataDir, SettingsFiles files, boolean areUsersL
         var created = new Administrator(dataDir, SettingsFiles.NEW, closes || policy.isEnforced(quorum.image()));
         var password = randomPassword();
         try {
-            created.writeSettings(address, authority, password);
+            new AdministratorFiles(dataDir).write(address, List.of(authority), password);
         } catch (IOException e) {
             throw DataDirSetup.startupException(dataDir, e);
         }
-        var command = new AlterScramCredentials(
-                List.of(new ScramChange(new ScramUser(NAME, MECHANISM), credential(password))));
+        var command = new AlterScramCredentials(List.of(AdministratorFiles.change(password)));
         submit(command, quorum, loop);
         created.writeAuthority(authority);
         return created;
@@ -162,42 +157,5 @@ public record Administrator(Path dataDir, SettingsFiles files, boolean areUsersL
         var bytes = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(bytes);
         return Base64.getUrlEncoder().encodeToString(bytes);
-    }
-
-    private static ScramCredential credential(String password) {
-        try {
-            var credential = new ScramFormatter(ScramMechanism.SCRAM_SHA_512).generateCredential(password, ITERATIONS);
-            return ScramCredential.of(
-                    credential.salt(), credential.storedKey(), credential.serverKey(), credential.iterations());
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK does not support " + MECHANISM, e);
-        }
-    }
-
-    private void writeSettings(Endpoint address, CertificateAuthority authority, String password) throws IOException {
-        var servers = address.host().contains(":")
-                ? "[%s]:%d".formatted(address.host(), address.port())
-                : address.host() + ":" + address.port();
-        var certificate = CertifiedKey.toPem(authority.certificate());
-        SecretFile.write(javaSettings(), """
-                # Java clients log in with these settings as the administrator of the cluster: keep them secret.
-                bootstrap.servers=%s
-                security.protocol=SASL_SSL
-                sasl.mechanism=%s
-                sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required \\
-                  username="%s" password="%s";
-                ssl.truststore.type=PEM
-                ssl.truststore.certificates=%s
-                """.formatted(
-                        servers, MECHANISM, NAME, password, certificate.strip().replace("\n", "\\n\\\n  ")));
-        SecretFile.write(librdkafkaSettings(), """
-                # librdkafka logs in with these settings as the administrator of the cluster: keep them secret.
-                bootstrap.servers=%s
-                security.protocol=sasl_ssl
-                sasl.mechanism=PLAIN
-                sasl.username=%s
-                sasl.password=%s
-                ssl.ca.location=%s
-                """.formatted(servers, NAME, password, authority()));
     }
 }

@@ -24,7 +24,7 @@ import io.millrace.model.metrics.ClientState;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.NetLimits;
 import io.millrace.request.login.DelegationTokenSecrets;
-import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -239,10 +239,12 @@ public record NodeConfig(
     }
 
     /// The secrets of delegation tokens: from the settings or, without any, from the key of the cluster.
-    public DelegationTokenSecrets tokenSecrets(ClusterKey key) {
-        var secret = DelegationTokenSettings.secretKey(ConfigValues.of(layers.startup()))
-                .orElseGet(() -> "delegation tokens of " + key.token());
-        return secret.isEmpty() ? DelegationTokenSecrets.NONE : DelegationTokenSecrets.of(secret.getBytes(UTF_8));
+    public DelegationTokenSecrets tokenSecrets(KeyRing keys) {
+        return DelegationTokenSettings.secretKey(ConfigValues.of(layers.startup()))
+                .map(secret -> secret.isEmpty()
+                        ? DelegationTokenSecrets.NONE
+                        : DelegationTokenSecrets.of(secret.getBytes(UTF_8)))
+                .orElseGet(() -> DelegationTokenSecrets.of(keys));
     }
 
     public GroupCoordinatorConfig groupConfig() {

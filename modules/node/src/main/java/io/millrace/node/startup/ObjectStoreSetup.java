@@ -11,6 +11,7 @@ import io.millrace.tiering.access.TieringConfig;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,15 +28,20 @@ public final class ObjectStoreSetup {
     ///
     /// @param generation the number of the recovery that has made the quorum
     /// @param image      the current metadata; any thread may ask
+    /// @param sealSecrets encrypts the secrets in the metadata, for a backup
     public static Optional<TieringRuntime.Setup> open(
-            ConfigValues settings, int generation, Supplier<ClusterImage> image) {
+            ConfigValues settings,
+            int generation,
+            Supplier<ClusterImage> image,
+            UnaryOperator<ClusterImage> sealSecrets) {
         var url = ObjectStoreSettings.url(settings);
         if (url.isEmpty()) reportUnreadableTopics(topicsInStore(image.get()));
         return url.map(found -> new TieringRuntime.Setup(
                 ObjectStores.open(
                         found, settings, () -> !topicsInStore(image.get()).isEmpty()),
                 config(settings),
-                generation));
+                generation,
+                sealSecrets));
     }
 
     static TieringConfig config(ConfigValues settings) {

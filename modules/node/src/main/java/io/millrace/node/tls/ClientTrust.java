@@ -50,6 +50,12 @@ final class ClientTrust {
         return true;
     }
 
+    /// Whether the trust store has the certificate of this issuer, or one that it has issued.
+    boolean mayTrust(String issuer) {
+        return Arrays.stream(manager.getAcceptedIssuers())
+                .anyMatch(trusted -> trusted.getIssuerX500Principal().getName().equals(issuer));
+    }
+
     private static X509Certificate[] chainOf(SSLSession session) {
         try {
             var chain = session.getPeerCertificates();

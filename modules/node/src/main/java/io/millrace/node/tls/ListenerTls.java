@@ -1,5 +1,6 @@
 package io.millrace.node.tls;
 
+import io.millrace.certificate.CertificateAuthority;
 import io.millrace.certificate.PemSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.TlsSettings;
@@ -139,6 +140,12 @@ public final class ListenerTls implements TlsEngineFactory, ServerTls {
     @Override
     public boolean trusts(SSLSession session) {
         return loaded.clients.trusts(session, clock.wallMs());
+    }
+
+    /// Whether an issuer is the authority of a cluster's token that the trust store no longer has. As in Kafka,
+    /// other changes of the trust store end no connection.
+    public boolean isReplaced(String issuer) {
+        return CertificateAuthority.isOfCluster(issuer) && !loaded.clients.mayTrust(issuer);
     }
 
     /// The certificates that new connections get.

@@ -48,7 +48,6 @@ public final class OwnCertificate {
     private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
     private final Path file;
-    private final CertificateAuthority authority;
 
     /// What the certificate must be for. It may have more hosts.
     private final Set<String> hosts;
@@ -58,15 +57,18 @@ public final class OwnCertificate {
 
     private final Clock clock;
 
-    /// Of the file; null after a failed renewal. This and the next field are guarded by this object: the main
-    /// thread and the thread that renews the certificate share them.
+    /// The first issues the certificate. This and the next fields are guarded by this object: the main thread and
+    /// the threads that renew the certificate share them.
+    private List<CertificateAuthority> authorities;
+
+    /// Of the file; null after a failed renewal.
     private @Nullable ValidityPeriod period;
 
     private long lastAttemptNs;
 
-    private OwnCertificate(NodeConfig config, CertificateAuthority authority, Clock clock) throws StartupException {
+    private OwnCertificate(NodeConfig config, List<ClusterKey> keys, Clock clock) throws StartupException {
         this.file = file(config.dataDir());
-        this.authority = authority;
+        this.authorities = authoritiesOf(keys);
         this.isOnAllAddresses = config.listeners().specs().stream()
                 .anyMatch(listener -> listener.address().isWildcard());
         this.hosts = hosts(config, isOnAllAddresses);
@@ -85,9 +87,9 @@ public final class OwnCertificate {
 
     /// Issues the certificate, unless the directory has one that is still good.
     ///
-    /// @param key the key of the cluster, from which its authority follows
-    public static OwnCertificate issue(NodeConfig config, ClusterKey key, Clock clock) throws StartupException {
-        var certificate = new OwnCertificate(config, CertificateAuthority.ofCluster(key.token()), clock);
+    /// @param keys see [#setKeys]
+    public static OwnCertificate issue(NodeConfig config, List<ClusterKey> keys, Clock clock) throws StartupException {
+        var certificate = new OwnCertificate(config, keys, clock);
         try {
             certificate.renew(false);
             return certificate;
@@ -99,6 +101,21 @@ public final class OwnCertificate {
                             .formatted(String.join(", ", certificate.hosts), e.getMessage()),
                     e);
         }
+    }
+
+    /// Issues the certificate anew for changed keys.
+    ///
+    /// @param keys the authority of the first issues it. The file also has the authority of the next key, because
+    ///             it may be the trust store for the certificates of clients
+    public synchronized void setKeys(List<ClusterKey> keys) throws IOException {
+        authorities = authoritiesOf(keys);
+        renew(false);
+    }
+
+    private static List<CertificateAuthority> authoritiesOf(List<ClusterKey> keys) {
+        return keys.stream()
+                .map(key -> CertificateAuthority.ofCluster(key.token()))
+                .toList();
     }
 
     /// Renews the certificate whenever that is necessary, while the node runs.
@@ -137,31 +154,36 @@ public final class OwnCertificate {
         var next = existing.map(key -> ValidityPeriod.of(key.certificate()).next(now, isClockTrusted))
                 .orElse(ValidityPeriod.from(now));
         period = next;
-        if (existing.isPresent() && isUsable(existing.get(), next)) return;
+        var alsoTrusted = CertificateAuthority.toPem(authorities.subList(1, authorities.size()));
+        if (existing.isPresent()
+                && isUsable(existing.get(), next)
+                && Files.readString(file).contains(alsoTrusted)) return;
         // a listener that is open accepts a new certificate only if it has the same names
         var subject =
                 existing.map(key -> CertificateSubject.of(key.certificate())).orElseGet(this::newSubject);
         EditableFile.replace(
                 new LocalDisk(),
                 file,
-                authority.issue(subject, next.start(), next.end()).toPem());
+                authorities.getFirst().issue(subject, next.start(), next.end()).toPem() + alsoTrusted);
         LOG.info("issued the certificate {} for {}", file, String.join(", ", subject.hosts()));
     }
 
     /// A certificate of an older release comes with a certificate of the authority that browsers may refuse.
-    private static boolean isUsable(CertifiedKey key, ValidityPeriod wanted) {
+    private synchronized boolean isUsable(CertifiedKey key, ValidityPeriod wanted) {
         return ValidityPeriod.of(key.certificate()).equals(wanted)
+                && authorities.getFirst().hasKeyOf(key.chain().getLast())
                 && CertificateAuthority.isCurrent(key.chain().getLast());
     }
 
-    /// The content of the file, if the cluster has issued it and it is for all hosts.
+    /// The content of the file, if a cluster has issued it and it is for all hosts.
     private Optional<CertifiedKey> existing() throws IOException {
         if (!Files.exists(file)) return Optional.empty();
         // a certificate that is invalid in another way is issued anew
         EditableFile.at(new LocalDisk(), file, _ -> true).repair();
         try {
             return Optional.of(CertifiedKey.parse(Files.readString(file)))
-                    .filter(key -> authority.hasKeyOf(key.chain().getLast()))
+                    .filter(key -> CertificateAuthority.isOfCluster(
+                            key.certificate().getIssuerX500Principal().getName()))
                     .filter(key ->
                             CertificateSubject.of(key.certificate()).hosts().containsAll(hosts));
         } catch (IllegalArgumentException e) {

@@ -27,6 +27,11 @@ public record TlsListeners(List<ListenerTls> listeners, Executor files) {
         }
     }
 
+    /// Loads changed certificates at once. Blocks while it reads the files.
+    public void renew(ConfigValues values) {
+        for (var tls : listeners) tls.renew(values);
+    }
+
     /// Checks that changed settings can be used here.
     ///
     /// @param logins why clients could not log in with the settings; empty if they could

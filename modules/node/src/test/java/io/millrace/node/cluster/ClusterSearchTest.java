@@ -18,6 +18,7 @@ import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.SystemClock;
 import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.PeerServer;
@@ -58,7 +59,7 @@ class ClusterSearchTest {
     void aNodeOfAnotherClusterPreventsTheStart() throws Exception {
         var other = new PeerIdentity(2, "old", new HostPort("10.0.0.2", 9093));
         try (var loops = EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE)) {
-            var channels = new RpcChannelFactory(loops, ClusterKey.random(new SecureRandom()), () -> other);
+            var channels = new RpcChannelFactory(loops, KeyRing.of(ClusterKey.random(new SecureRandom())), () -> other);
             try (var channel = channels.open(1, () -> Optional.of(address), "test", loops.get(0))) {
                 connect(channel);
                 var refused = assertThrows(
@@ -96,8 +97,8 @@ class ClusterSearchTest {
     void anOpenPortIsNoNode() throws Exception {
         try (var proxy = new ServerSocket(address.port(), 1, InetAddress.getLoopbackAddress());
                 var loops = EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE)) {
-            var answers = new FutureTask<>(
-                    () -> PeerAnswer.askAll(List.of(address), ClusterJoin.channels(loops, key), loops.get(0)));
+            var answers = new FutureTask<>(() ->
+                    PeerAnswer.askAll(List.of(address), ClusterJoin.channels(loops, KeyRing.of(key)), loops.get(0)));
             Thread.startVirtualThread(answers);
             proxy.accept().close();
             assertEquals(Map.of(address, new PeerAnswer.Silent()), answers.get());
@@ -109,7 +110,7 @@ class ClusterSearchTest {
         try (var other = new ReservedPort();
                 var loops = EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE)) {
             var member = new PeerIdentity(2, "old", other.address());
-            var server = new PeerServer(key, () -> member, new DeferredFrameHandler(), (_, _) -> {});
+            var server = new PeerServer(KeyRing.of(key), () -> member, new DeferredFrameHandler(), (_, _) -> {});
             // an empty view, as an older release sends it
             server.registerHandler(PeerApi.DESCRIBE_QUORUM, (_, _) -> Promise.completed(ByteBuffer.allocate(28)));
             try (var _ = loops.listen(KafkaListeners.resolveFree(other.address()), PeerAddresses.LISTENER, server)) {

@@ -27,6 +27,7 @@ import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.SystemClock;
 import io.millrace.quorum.Quorum;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.RpcChannelFactory;
@@ -105,7 +106,7 @@ class FormerVoterTest {
 
     private RpcResult askSurvivorAs(Generation generation) {
         var self = new PeerIdentity(1, generation.qualify(CLUSTER), new HostPort("", 0), survivor.maxLevel());
-        return new RpcChannelFactory(loops, key, () -> self)
+        return new RpcChannelFactory(loops, KeyRing.of(key), () -> self)
                 .openToAnyNode(survivor.clusterAddress(), "test", loops.control())
                 .sendFromAnyThread(PeerApi.DESCRIBE_QUORUM, ByteBuffer.allocate(0), TIMEOUT)
                 .join();
@@ -115,7 +116,7 @@ class FormerVoterTest {
         var files = RecoveryFiles.open(new LocalDisk(), dataDir(1), new NodeIdentity(CLUSTER, 1));
         var node = start(1, new Origin.Joined(survivor));
         var participant = new RecoveryParticipant(files, node.quorum(), Thread::startVirtualThread, mustRestart);
-        var watch = resources.push(node.network().serveRecoveries(participant, loops, key));
+        var watch = resources.push(node.network().serveRecoveries(participant, loops));
         watch.start();
         return watch;
     }

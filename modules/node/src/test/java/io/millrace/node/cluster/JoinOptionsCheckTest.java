@@ -19,6 +19,7 @@ import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.SystemClock;
 import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerAuthenticationListener;
 import io.millrace.rpc.PeerIdentity;
@@ -135,15 +136,16 @@ class JoinOptionsCheckTest {
 
     private NodeCredentials startWhileAMemberRuns(String clusterId) throws Exception {
         var member = new PeerIdentity(1, clusterId, address);
-        var server = new PeerServer(key, () -> member, new DeferredFrameHandler(), new PeerAuthenticationListener() {
-            @Override
-            public void onAuthenticated(int nodeId, HostPort nodeAddress) {}
+        var server = new PeerServer(
+                KeyRing.of(key), () -> member, new DeferredFrameHandler(), new PeerAuthenticationListener() {
+                    @Override
+                    public void onAuthenticated(int nodeId, HostPort nodeAddress) {}
 
-            @Override
-            public void onOtherCluster(PeerIdentity node) {
-                conflicts.incrementAndGet();
-            }
-        });
+                    @Override
+                    public void onOtherCluster(PeerIdentity node) {
+                        conflicts.incrementAndGet();
+                    }
+                });
         server.registerHandler(PeerApi.DESCRIBE_QUORUM, (_, _) -> Promise.completed(ByteBuffer.allocate(0)));
         var socketAddress = new InetSocketAddress(InetAddress.getLoopbackAddress(), address.port());
         try (var loops = EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE);

@@ -15,6 +15,7 @@ import io.millrace.net.NetLimits;
 import io.millrace.net.OutboundFrame;
 import io.millrace.node.startup.SystemClock;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerAuthenticationListener;
 import io.millrace.rpc.PeerIdentity;
@@ -67,7 +68,7 @@ class PeerChannelPoolTest {
         var key = ClusterKey.random(new SecureRandom());
         var self = new PeerIdentity(1, "one", new HostPort("127.0.0.1", 1));
         var slowResponse = new CompletableFuture<Runnable>();
-        var server = new PeerServer(key, () -> self, NO_CLIENTS, NO_LISTENER);
+        var server = new PeerServer(KeyRing.of(key), () -> self, NO_CLIENTS, NO_LISTENER);
         server.registerHandler(PeerApi.USER_REQUEST, (caller, body) -> {
             if (body.get() == FAST) return Promise.completed(request(FAST));
             var response = new Promise<ByteBuffer>();
@@ -78,7 +79,7 @@ class PeerChannelPoolTest {
             var listener = loops.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "CLUSTER", server);
             var address = new HostPort("127.0.0.1", listener.address().getPort());
             var client = new PeerIdentity(2, "one", new HostPort("127.0.0.1", 2));
-            var channels = new RpcChannelFactory(loops, key, () -> client);
+            var channels = new RpcChannelFactory(loops, KeyRing.of(key), () -> client);
             var opened = new AtomicInteger();
             var pool = new PeerChannelPool(
                     (node, loop) -> {

@@ -13,6 +13,7 @@ import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.node.command.CommandFailure;
 import io.millrace.quorum.LoggedMetadata;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,31 +54,31 @@ class RecoveryPlanTest {
                 node, generation, false, true, List.of(), List.of(SurvivingMetadata.committed(generation, image, 0)));
     }
 
-    private static int chosenVoter(SurvivorReport... reports) throws RecoveryException {
+    private static int chosenVoter(SurvivorReport... reports) throws CommandFailure {
         return RecoveryPlan.of(List.of(reports)).generation().voter();
     }
 
     private static String refusal(SurvivorReport... reports) {
-        return String.valueOf(assertThrows(RecoveryException.class, () -> chosenVoter(reports))
-                .getMessage());
+        return String.valueOf(
+                assertThrows(CommandFailure.class, () -> chosenVoter(reports)).getMessage());
     }
 
     @Test
-    void logsAreComparedByTermAndThenByLength() throws RecoveryException {
+    void logsAreComparedByTermAndThenByLength() throws CommandFailure {
         assertEquals(2, chosenVoter(voter(1, 3, 40), voter(2, 3, 41)));
         assertEquals(2, chosenVoter(voter(1, 3, 45), voter(2, 4, 41)));
         assertEquals(1, chosenVoter(voter(1, 3, 40), voter(2, 3, 40)));
     }
 
     @Test
-    void aNodeThatIsNoVoterCountsIfItKnowsMore() throws RecoveryException {
+    void aNodeThatIsNoVoterCountsIfItKnowsMore() throws CommandFailure {
         assertEquals(2, chosenVoter(voter(1, 3, 40), observer(2, Generation.ORIGINAL, image(41))));
         assertEquals(1, chosenVoter(voter(1, 3, 40), observer(2, Generation.ORIGINAL, image(39))));
     }
 
     /// Former voters have come back, and their logs are longer.
     @Test
-    void aSecondRecoveryBuildsOnTheFirst() throws RecoveryException {
+    void aSecondRecoveryBuildsOnTheFirst() throws CommandFailure {
         var reports = List.of(
                 voter(1, 9, 900), voter(2, 9, 900), voter(3, 9, 900), observer(4, new Generation(1, 5), image(7)));
 
@@ -89,7 +90,7 @@ class RecoveryPlanTest {
 
     /// Node 1 began the first recovery and has worked alone, before node 2 got any metadata from it.
     @Test
-    void aSecondRecoveryFromTheSameMetadataSkipsWhatTheFirstMayHaveUsed() throws RecoveryException {
+    void aSecondRecoveryFromTheSameMetadataSkipsWhatTheFirstMayHaveUsed() throws CommandFailure {
         var survivor = voter(2, 3, 40);
         var first = RecoveryPlan.of(List.of(voter(1, 3, 40), survivor));
         var second = RecoveryPlan.of(
@@ -118,7 +119,7 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void aFormerVoterMakesNoMajorityWithTheVotersOfItsOldLog() throws RecoveryException {
+    void aFormerVoterMakesNoMajorityWithTheVotersOfItsOldLog() throws CommandFailure {
         var current = new SurvivorReport(
                 3,
                 Generation.ORIGINAL,
@@ -135,7 +136,7 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void itSaysWhatMayBeLost() throws RecoveryException {
+    void itSaysWhatMayBeLost() throws CommandFailure {
         var plan = RecoveryPlan.of(List.of(voter(1, 3, 40), voter(2, 3, 40)));
 
         assertEquals(

@@ -19,6 +19,7 @@ import io.millrace.node.token.SavedKeys;
 import io.millrace.request.login.SaslLogin;
 import io.millrace.request.login.TokenVerifier;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -263,7 +264,7 @@ class IdentityProvidersPageTest implements RevokedSessions {
     }
 
     private OidcLogin console() throws StartupException {
-        return new OidcLogin(ConfigValues.of(settings), ClusterKey.parse("a".repeat(64)), this, clock);
+        return new OidcLogin(ConfigValues.of(settings), KeyRing.of(ClusterKey.parse("a".repeat(64))), this, clock);
     }
 
     private SingleSignOn.Session logIn(OidcLogin console, String members) throws Exception {

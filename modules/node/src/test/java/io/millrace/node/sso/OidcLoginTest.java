@@ -19,6 +19,7 @@ import io.millrace.request.login.TokenVerifier;
 import io.millrace.request.login.TokenVerifier.Result.Invalid;
 import io.millrace.request.login.TokenVerifier.Result.Valid;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -92,12 +93,32 @@ class OidcLoginTest implements Clock, RevokedSessions {
                             "ann@example.org",
                             Duration.ofHours(1),
                             Set.of("Group:sales"),
-                            userOf(session).session()),
+                            userOf(session).session(),
+                            userOf(session).signingKey()),
                     verify(sameCluster, session.token()));
             assertInstanceOf(Invalid.class, verify(otherCluster, session.token()));
         }
         nowMs += Duration.ofHours(1).toMillis();
         assertInstanceOf(Invalid.class, verify(login, session.token()));
+    }
+
+    @Test
+    void aSessionEndsWhenTheTokenOfTheClusterIsReplaced() throws Exception {
+        var session = finish(query);
+        var keys = KeyRing.of(ClusterKey.parse("a".repeat(64)));
+        var next = ClusterKey.parse("b".repeat(64));
+        try (var node = new OidcLogin(ConfigValues.of(settings), keys, this, this)) {
+            var tokens = node.addTo(new SaslLogin.Settings(Map.of(), Map.of(), TokenVerifier.NONE))
+                    .tokens();
+            keys.set(List.of(keys.current(), next));
+            var key = String.valueOf(assertInstanceOf(Valid.class, tokens.verify(session.token()))
+                    .signingKey());
+            assertTrue(tokens.hasKey(key));
+
+            keys.set(List.of(next));
+            assertInstanceOf(Invalid.class, tokens.verify(session.token()));
+            assertFalse(tokens.hasKey(key), "its open requests end");
+        }
     }
 
     @Test
@@ -274,7 +295,7 @@ class OidcLoginTest implements Clock, RevokedSessions {
     }
 
     private OidcLogin newLogin(String keyDigit) throws StartupException {
-        return new OidcLogin(ConfigValues.of(settings), ClusterKey.parse(keyDigit.repeat(64)), this, this);
+        return new OidcLogin(ConfigValues.of(settings), KeyRing.of(ClusterKey.parse(keyDigit.repeat(64))), this, this);
     }
 
     private SingleSignOn.Session finish(String response) throws Exception {

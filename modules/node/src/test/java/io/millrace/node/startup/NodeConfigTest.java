@@ -8,6 +8,7 @@ import io.millrace.config.ConfigKey;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.startup.StartupConfigReader;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.tiering.access.TieringConfig;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -85,13 +86,16 @@ class NodeConfigTest {
     void theSecretOfDelegationTokensHasTwoNames() {
         var key = ClusterKey.random(new SecureRandom());
         var secret = NodeConfig.of(Map.of("delegation.token.secret.key", "x"))
-                .tokenSecrets(key)
+                .tokenSecrets(KeyRing.of(key))
                 .secretOf(Uuid.ONE_UUID);
         assertTrue(NodeConfig.of(Map.of("delegation.token.master.key", "x"))
-                .tokenSecrets(key)
+                .tokenSecrets(KeyRing.of(key))
                 .find(secret)
                 .isPresent());
-        assertTrue(NodeConfig.of(Map.of()).tokenSecrets(key).find(secret).isEmpty());
+        assertTrue(NodeConfig.of(Map.of())
+                .tokenSecrets(KeyRing.of(key))
+                .find(secret)
+                .isEmpty());
     }
 
     @Test

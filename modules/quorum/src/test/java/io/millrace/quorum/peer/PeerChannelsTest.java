@@ -11,6 +11,7 @@ import io.millrace.quorum.ManualLoop;
 import io.millrace.quorum.RealClock;
 import io.millrace.quorum.peer.PeerChannels.Purpose;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.RpcChannelFactory;
@@ -62,6 +63,6 @@ public class PeerChannelsTest {
 
     public static RpcChannelFactory factory(EventLoopGroup loops) {
         var self = new PeerIdentity(1, "one", new HostPort("127.0.0.1", 1));
-        return new RpcChannelFactory(loops, ClusterKey.random(new SecureRandom()), () -> self);
+        return new RpcChannelFactory(loops, KeyRing.of(ClusterKey.random(new SecureRandom())), () -> self);
     }
 }

@@ -1,5 +1,9 @@
 package io.millrace.request.login;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.metadata.image.TokenIds;
+import io.millrace.rpc.KeyRing;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -7,6 +11,8 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.kafka.common.Uuid;
@@ -22,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class DelegationTokenSecrets {
 
     /// There are no delegation tokens.
-    public static final DelegationTokenSecrets NONE = new DelegationTokenSecrets(null);
+    public static final DelegationTokenSecrets NONE = new DelegationTokenSecrets(null, UnaryOperator.identity());
 
     private static final String ALGORITHM = "HmacSHA384";
     private static final int ID_BYTES = 2 * Long.BYTES;
@@ -34,34 +40,55 @@ public final class DelegationTokenSecrets {
     private static final int MAX_CREDENTIALS = 10_000;
 
     /// @param mechanism SCRAM-SHA-256 or SCRAM-SHA-512
-    private record CredentialKey(Uuid token, String mechanism) {}
+    private record CredentialKey(String password, String mechanism) {}
 
-    private final @Nullable SecretKeySpec key;
+    /// The key for the token with an id.
+    private final @Nullable Function<Uuid, byte[]> keys;
+
+    private final UnaryOperator<Uuid> newIds;
 
     /// What logins are checked with. Guarded by itself: the event loops and the threads for passwords share it.
     private final Map<CredentialKey, ScramCredential> credentials = new LinkedHashMap<>();
 
-    private DelegationTokenSecrets(@Nullable SecretKeySpec key) {
-        this.key = key;
+    private DelegationTokenSecrets(@Nullable Function<Uuid, byte[]> keys, UnaryOperator<Uuid> newIds) {
+        this.keys = keys;
+        this.newIds = newIds;
     }
 
     /// @param key a secret of all nodes, not empty
     public static DelegationTokenSecrets of(byte[] key) {
-        return new DelegationTokenSecrets(new SecretKeySpec(key, ALGORITHM));
+        return new DelegationTokenSecrets(_ -> key, UnaryOperator.identity());
+    }
+
+    /// Secrets that follow from the cluster key. New tokens use the newest key, and their ids say so: they stay
+    /// valid when that key replaces the key in use.
+    public static DelegationTokenSecrets of(KeyRing ring) {
+        return new DelegationTokenSecrets(
+                id -> {
+                    var all = ring.all();
+                    var key = TokenIds.isMarked(id, all.getLast().id()) ? all.getLast() : all.getFirst();
+                    return ("delegation tokens of " + key.token()).getBytes(UTF_8);
+                },
+                random -> TokenIds.mark(random, ring.newest().id()));
+    }
+
+    /// The id for a new token.
+    public Uuid newId(Uuid random) {
+        return newIds.apply(random);
     }
 
     /// Whether there are delegation tokens.
     public boolean isEnabled() {
-        return key != null;
+        return keys != null;
     }
 
     /// The secret of the token with this id.
     public byte[] secretOf(Uuid token) {
-        if (key == null) throw new IllegalStateException("there are no delegation tokens");
+        if (keys == null) throw new IllegalStateException("there are no delegation tokens");
         var id = handleOf(token);
         try {
             var mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
+            mac.init(new SecretKeySpec(keys.apply(token), ALGORITHM));
             return ByteBuffer.allocate(ID_BYTES + HMAC_BYTES)
                     .put(id)
                     .put(mac.doFinal(id))
@@ -99,7 +126,7 @@ public final class DelegationTokenSecrets {
     /// Whether [#credential] takes microseconds.
     boolean hasCredential(Uuid token, String mechanism) {
         synchronized (credentials) {
-            return credentials.containsKey(new CredentialKey(token, mechanism));
+            return credentials.containsKey(new CredentialKey(passwordOf(token), mechanism));
         }
     }
 
@@ -108,12 +135,12 @@ public final class DelegationTokenSecrets {
     ///
     /// @param mechanism SCRAM-SHA-256 or SCRAM-SHA-512
     ScramCredential credential(Uuid token, String mechanism) {
-        var credentialKey = new CredentialKey(token, mechanism);
+        var credentialKey = new CredentialKey(passwordOf(token), mechanism);
         synchronized (credentials) {
             var known = credentials.get(credentialKey);
             if (known != null) return known;
         }
-        var credential = computeCredential(token, mechanism);
+        var credential = computeCredential(credentialKey.password(), mechanism);
         synchronized (credentials) {
             credentials.put(credentialKey, credential);
             if (credentials.size() > MAX_CREDENTIALS)
@@ -122,9 +149,11 @@ public final class DelegationTokenSecrets {
         return credential;
     }
 
-    /// The password of a token is its secret in Base64.
-    private ScramCredential computeCredential(Uuid token, String mechanism) {
-        var password = Base64.getEncoder().encodeToString(secretOf(token));
+    private String passwordOf(Uuid token) {
+        return Base64.getEncoder().encodeToString(secretOf(token));
+    }
+
+    private static ScramCredential computeCredential(String password, String mechanism) {
         try {
             var scram = SaslMechanisms.scram(mechanism);
             return new ScramFormatter(scram).generateCredential(password, scram.minIterations());

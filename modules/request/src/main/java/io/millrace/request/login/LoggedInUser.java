@@ -69,7 +69,9 @@ public record LoggedInUser(String name, @Nullable Credential credential, Duratio
     record StoredToken(Uuid id, List<String> groups) implements Credential {}
 
     /// A session of the console. The metadata has it only after its logout.
-    record ConsoleSession(Uuid id) implements Credential {}
+    ///
+    /// @param key see [TokenVerifier#hasKey]
+    record ConsoleSession(Uuid id, @Nullable String key) implements Credential {}
 
     LoggedInUser(String name, @Nullable Credential credential) {
         this(name, credential, UNLIMITED, Set.of());
@@ -96,11 +98,13 @@ public record LoggedInUser(String name, @Nullable Credential credential, Duratio
             case ConsoleSession _ when accessControl.isOwnName(name) -> nameConflict(name);
             case StoredPassword password ->
                 password.wasDeleted(accessControl) ? "user '%s' was deleted".formatted(name) : "";
-            case ListenerPassword _ ->
-                settings.get().passwords().containsKey(name)
-                        ? ""
-                        : "user '%s' was removed from the settings of the listener".formatted(name);
-            case ConsoleSession(var id) ->
+            case ListenerPassword(var password) -> {
+                var current = settings.get().passwords().get(name);
+                if (current == null) yield "user '%s' was removed from the settings of the listener".formatted(name);
+                boolean isOfFormerToken = name.equals(SaslSettings.OPERATOR) && !current.equals(password.value());
+                yield isOfFormerToken ? "the token of the cluster was replaced" : "";
+            }
+            case ConsoleSession(var id, var _) ->
                 accessControl.revokedSessions().containsKey(id) ? "user '%s' has logged out".formatted(name) : "";
             case StoredToken(var id, var groupsAtLogin) -> {
                 var token = accessControl.delegationTokens().get(id);
@@ -122,7 +126,9 @@ public record LoggedInUser(String name, @Nullable Credential credential, Duratio
         if (!settings.sessions().containsKey(mechanism)) return false;
         return switch (credential) {
             case null -> true;
-            case StoredToken _, ConsoleSession _ -> true; // they are never replaced, only ended
+            case StoredToken _ -> true; // it is never replaced, only ended
+            case ConsoleSession(var _, var key) ->
+                key == null || settings.tokens().hasKey(key);
             case AccessToken(var key) -> settings.tokens().hasKey(key);
             case ListenerPassword(var password) ->
                 password.value().equals(settings.passwords().get(name));

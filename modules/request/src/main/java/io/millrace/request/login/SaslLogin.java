@@ -296,7 +296,7 @@ public final class SaslLogin {
 
     /// The console session with which the user has logged in, if any.
     public @Nullable Uuid consoleSession() {
-        return user != null && user.credential() instanceof LoggedInUser.ConsoleSession(var id) ? id : null;
+        return user != null && user.credential() instanceof LoggedInUser.ConsoleSession(var id, var _) ? id : null;
     }
 
     /// The user that is logged in.

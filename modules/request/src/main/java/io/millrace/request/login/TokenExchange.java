@@ -74,7 +74,7 @@ final class TokenExchange implements SaslExchange {
     }
 
     private static LoggedInUser.@Nullable Credential credentialOf(Result.Valid token) {
-        if (token.session() != null) return new LoggedInUser.ConsoleSession(token.session());
+        if (token.session() != null) return new LoggedInUser.ConsoleSession(token.session(), token.signingKey());
         return token.signingKey() == null ? null : new LoggedInUser.AccessToken(token.signingKey());
     }
 

@@ -20,7 +20,7 @@ public interface TokenVerifier {
         /// @param remaining  for how long the token is still valid
         /// @param groups     the principals of the user's groups, such as `Group:finance`
         /// @param session    the console session that the token belongs to, if any
-        /// @param signingKey the key of an identity provider that has signed the token, if any; see [#hasKey]
+        /// @param signingKey the key that has signed or encrypted the token, if any; see [#hasKey]
         record Valid(
                 String user,
                 Duration remaining,

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,7 @@ final class BackupWriter {
     private final BackupRetention retention;
     private final TieringConfig config;
     private final int nodeId;
+    private final UnaryOperator<ClusterImage> sealSecrets;
 
     /// The last backup that this node has written.
     private @Nullable BackupKey lastKey;
@@ -64,7 +66,8 @@ final class BackupWriter {
             SchemaLog schemaLog,
             Permissions permissions,
             TieringConfig config,
-            int nodeId) {
+            int nodeId,
+            UnaryOperator<ClusterImage> sealSecrets) {
         this.stored = stored;
         this.cluster = cluster;
         this.schemaLog = schemaLog;
@@ -72,6 +75,7 @@ final class BackupWriter {
         this.retention = new BackupRetention(stored, permissions.holds(), config);
         this.config = config;
         this.nodeId = nodeId;
+        this.sealSecrets = sealSecrets;
     }
 
     /// Takes a backup.
@@ -168,18 +172,19 @@ final class BackupWriter {
         // under the same key, a failure would damage or delete a good backup
         if (key.equals(lastKey) || existing.contains(key)) return Task.of(StoreClock.NONE);
 
-        return stored.write(key, backup, permissions.mayWrite()).handle(result -> {
-            boolean isWritten = result instanceof Result.Success<?>;
-            if (isWritten) {
-                lastKey = key;
-                last = backup;
-                restored = null;
-            }
-            // what is left of a failed backup would pile up while backups fail
-            var obsolete = isWritten ? retention.obsolete(existing, key, image) : Task.of(List.of(key));
-            return obsolete.then(keys ->
-                    delete(keys).mapResult(_ -> result.map(_ -> new StoreClock(0, key.clockMs(), wallMs))));
-        });
+        return stored.write(key, backup.withImage(sealSecrets.apply(image)), permissions.mayWrite())
+                .handle(result -> {
+                    boolean isWritten = result instanceof Result.Success<?>;
+                    if (isWritten) {
+                        lastKey = key;
+                        last = backup;
+                        restored = null;
+                    }
+                    // what is left of a failed backup would pile up while backups fail
+                    var obsolete = isWritten ? retention.obsolete(existing, key, image) : Task.of(List.of(key));
+                    return obsolete.then(keys ->
+                            delete(keys).mapResult(_ -> result.map(_ -> new StoreClock(0, key.clockMs(), wallMs))));
+                });
     }
 
     /// What cannot be deleted now is listed again for the next backup.

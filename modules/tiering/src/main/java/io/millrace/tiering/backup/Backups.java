@@ -66,7 +66,9 @@ public final class Backups {
     private volatile long backupWallMs;
 
     /// @param access of the first loop
-    public Backups(StoreAccess access, Shards shards, AutoTopicCreator topics) {
+    /// @param sealSecrets encrypts the secrets in the metadata
+    public Backups(
+            StoreAccess access, Shards shards, AutoTopicCreator topics, UnaryOperator<ClusterImage> sealSecrets) {
         var context = access.context();
         var stored = new StoredBackups(access.store(), access.loop(), access::onFileThread);
         var permissions = new BackupWriter.Permissions(access.check()::mayWrite, access::mayDelete, access.holds());
@@ -74,7 +76,8 @@ public final class Backups {
         this.topics = topics;
         this.cluster = new NodeClient(access, shards);
         this.schemaLog = new SchemaLog(cluster, access::onFileThread);
-        this.writer = new BackupWriter(stored, cluster, schemaLog, permissions, access.config(), context.nodeId());
+        this.writer = new BackupWriter(
+                stored, cluster, schemaLog, permissions, access.config(), context.nodeId(), sealSecrets);
         this.follower = new BackupFollower(stored, cluster, schemaLog, access::onFileThread, this::send);
         this.adoption = new BackupAdoption(
                 stored,

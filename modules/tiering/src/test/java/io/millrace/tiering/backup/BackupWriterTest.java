@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class BackupWriterTest {
@@ -52,7 +53,8 @@ class BackupWriterTest {
                 new SchemaLog(of, FileThread.CALLER),
                 new BackupWriter.Permissions(() -> isOwner, () -> isOwner, holds),
                 CONFIG,
-                1);
+                1,
+                UnaryOperator.identity());
     }
 
     private Result<StoreClock> backUp(BackupWriter with) {

@@ -38,6 +38,7 @@ import io.millrace.request.DiskUsage;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.request.NodeSettingsCheck;
 import io.millrace.request.login.DelegationTokenSecrets;
+import io.millrace.rpc.KeyRing;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.PeerServer;
@@ -61,6 +62,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -275,9 +277,10 @@ final class ClusterNode {
                     host.disk(), DATA_DIR, new NodeIdentity(host.simulation().clusterId(), id()));
             this.peerAddresses = new PeerAddresses(id(), savedPeerAddresses, text -> savedPeerAddresses = text);
             var self = new PeerIdentity(id(), host.simulation().clusterId(), clusterAddress(host), maxLevel.number());
-            this.peerServer = new PeerServer(settings.key(), () -> self, replicationHandler, peerAddresses::update);
-            this.channelFactory =
-                    new RpcChannelFactory(host.simulation().network().dialerOf(process), settings.key(), () -> self);
+            this.peerServer =
+                    new PeerServer(KeyRing.of(settings.key()), () -> self, replicationHandler, peerAddresses::update);
+            this.channelFactory = new RpcChannelFactory(
+                    host.simulation().network().dialerOf(process), KeyRing.of(settings.key()), () -> self);
             var quorumContext = new QuorumContext(
                     id(),
                     host.simulation().clusterId(),
@@ -398,7 +401,7 @@ final class ClusterNode {
                                             host.clock(),
                                             Runnable::run,
                                             LoginPolicy.DEFAULT),
-                                    new LinkSecrets(settings.key()))));
+                                    new LinkSecrets(KeyRing.of(settings.key())))));
             brokerRuntime = broker;
             whenAllLoopsHaveImage(broker, quorum.image().index(), () -> {
                 broker.replicationHandlers().forEach(peerServer::registerHandler);
@@ -414,7 +417,8 @@ final class ClusterNode {
             var store = settings.store();
             if (store == null) return null;
             objectStore = new SimObjectStore(store.bucket(), process);
-            return new TieringRuntime.Setup(objectStore.withRetries(), store.config(), store.generation());
+            return new TieringRuntime.Setup(
+                    objectStore.withRetries(), store.config(), store.generation(), UnaryOperator.identity());
         }
 
         /// Null without an object store, and before the broker has started.

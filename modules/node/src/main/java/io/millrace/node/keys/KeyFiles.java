@@ -1,0 +1,107 @@
+package io.millrace.node.keys;
+
+import io.millrace.certificate.CertificateAuthority;
+import io.millrace.metadata.image.AccessControlImage;
+import io.millrace.metadata.image.Endpoint;
+import io.millrace.node.keys.TokenReport.AdminPassword;
+import io.millrace.node.startup.AdministratorFiles;
+import io.millrace.node.startup.ClusterKeyFile;
+import io.millrace.node.tls.OwnCertificate;
+import io.millrace.rpc.ClusterKey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The tokens of a node on its disk, and the files that are derived from them. Belongs to the thread of
+/// [TokenReplacement].
+///
+/// Invariant: `cluster.key` has the next token until all other files are those of the next token alone. So a start
+/// after a crash repeats what is missing.
+public final class KeyFiles {
+
+    private static final int PASSWORD_CHARS = 24;
+
+    private final Path dataDir;
+    private final AdministratorFiles administrator;
+    private final @Nullable OwnCertificate certificate;
+    private final Endpoint address;
+    private final Runnable reloadListeners;
+    private ClusterKeyFile stored;
+
+    /// @param certificate     null if no listener uses the cluster's own authority
+    /// @param address         where clients connect
+    /// @param reloadListeners makes the listeners read their certificates again
+    public KeyFiles(
+            Path dataDir,
+            ClusterKeyFile stored,
+            @Nullable OwnCertificate certificate,
+            Endpoint address,
+            Runnable reloadListeners) {
+        this.dataDir = dataDir;
+        this.stored = stored;
+        this.administrator = new AdministratorFiles(dataDir);
+        this.certificate = certificate;
+        this.address = address;
+        this.reloadListeners = reloadListeners;
+    }
+
+    /// What `cluster.key` has.
+    ClusterKeyFile stored() {
+        return stored;
+    }
+
+    /// Saves the next token, and trusts its authority beside the authority in use.
+    void saveNext(ClusterKey next) throws IOException {
+        var changed = stored.withNext(next);
+        changed.write(dataDir);
+        trust(changed.keys());
+        stored = changed;
+    }
+
+    /// Drops the token in use for the next token.
+    ///
+    /// @param users as they are after the switch
+    void switchToNext(AccessControlImage users) throws IOException {
+        var changed = stored.switched();
+        trust(changed.keys());
+        var password = adminPassword(changed.key());
+        if (hasAuthority() && AdministratorFiles.isPassword(password, users))
+            administrator.setPassword(address, authorities(changed.keys()), password);
+        changed.write(dataDir);
+        stored = changed;
+    }
+
+    private void trust(List<ClusterKey> keys) throws IOException {
+        if (certificate != null) certificate.setKeys(keys);
+        if (hasAuthority()) administrator.trust(authorities(keys), certificate != null);
+        reloadListeners.run();
+    }
+
+    boolean hasAuthority() {
+        return administrator.hasAuthority();
+    }
+
+    /// What a copy of this data directory tells about the password of the administrator.
+    AdminPassword checkAdminPassword(AccessControlImage users) throws IOException {
+        return administrator
+                .password()
+                .map(password ->
+                        AdministratorFiles.isPassword(password, users) ? AdminPassword.VALID : AdminPassword.CHANGED)
+                .orElse(AdminPassword.ABSENT);
+    }
+
+    /// The password that the administrator gets with a token. Every node can compute it, also after a crash.
+    static String adminPassword(ClusterKey key) {
+        return Base64.getUrlEncoder()
+                .encodeToString(key.derive("password of admin"))
+                .substring(0, PASSWORD_CHARS);
+    }
+
+    private static List<CertificateAuthority> authorities(List<ClusterKey> keys) {
+        return keys.stream()
+                .map(key -> CertificateAuthority.ofCluster(key.token()))
+                .toList();
+    }
+}
