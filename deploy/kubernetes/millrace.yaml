@@ -52,7 +52,17 @@ data:
   login.sh: |
     # Sourced by the other scripts. Commands in pods log in as a super user whose password is derived from the token.
     operator=millrace-operator
-    password=$(printf '%s:%s' "$operator" "$MILLRACE_TOKEN" | sha256sum | cut -c1-64)
+
+    # password_of TOKEN: nodes derive the same from the token in use, also after it was replaced
+    password_of() {
+      case $1 in
+        millrace-*) digits=$(echo "${1#millrace-}" | tr _- /+ | base64 -d | od -An -v -tx1 -N 32) ;;
+        *) digits=$1 ;;
+      esac
+      printf '%s:%s' "$operator" "$(echo "$digits" | tr -d '[:space:]' | tr A-F a-f)" | sha256sum | cut -c1-64
+    }
+
+    password=$(password_of "$MILLRACE_TOKEN")
     login_module='org.apache.kafka.common.security.plain.PlainLoginModule required'
     plain_users=listener.name.sasl_ssl.plain.sasl.jaas.config
 
@@ -135,12 +145,21 @@ data:
       fi
     }
 
+    # The token on the volume may have replaced the token in the Secret.
+    follow_token() {
+      token=$(head -n 1 data/cluster.key 2>/dev/null) || token=$MILLRACE_TOKEN
+      [ "$token" != "${followed_token:-}" ] || return 0
+      password=$(password_of "$token")
+      write_command_config "$POD.$NODES" "${CA_FILE:-$PWD/data/ca.pem}" && followed_token=$token
+    }
+
     configure_access() {
       legacy_users=$(read_setting super.users $legacy_settings)
       setting super.users "User:admin;User:$operator${SUPER_USERS:+;$SUPER_USERS}${legacy_users:+;$legacy_users}"
       module=$(add_operator $legacy_settings /etc/millrace/millrace.properties)
       setting $plain_users "$module"
-      write_command_config "$POD.$NODES" "${CA_FILE:-$PWD/data/ca.pem}"
+      follow_token
+      while sleep 2 && kill -0 $$; do follow_token || true; done >/dev/null 2>&1 &
 
       authorizer=org.apache.kafka.metadata.authorizer.StandardAuthorizer
       case ${ACLS:-} in
@@ -317,7 +336,7 @@ spec:
         app.kubernetes.io/instance: millrace
         app.kubernetes.io/part-of: millrace
       annotations:
-        checksum/settings: a82ba008abd2273330aaa47034335bbf501f4e775c7a2c5630e2480576ec1bb2
+        checksum/settings: 718c9427e3797d759f21d7f2a0e7123aba769062ec0edcb672031cc96ce6f44e
     spec:
       serviceAccountName: millrace
       # The preStop hook may copy the replicas of a removed node, or wait for another node. Other stops take seconds.

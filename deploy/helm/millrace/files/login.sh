@@ -1,6 +1,16 @@
 # Sourced by the other scripts. Commands in pods log in as a super user whose password is derived from the token.
 operator=millrace-operator
-password=$(printf '%s:%s' "$operator" "$MILLRACE_TOKEN" | sha256sum | cut -c1-64)
+
+# password_of TOKEN: nodes derive the same from the token in use, also after it was replaced
+password_of() {
+  case $1 in
+    millrace-*) digits=$(echo "${1#millrace-}" | tr _- /+ | base64 -d | od -An -v -tx1 -N 32) ;;
+    *) digits=$1 ;;
+  esac
+  printf '%s:%s' "$operator" "$(echo "$digits" | tr -d '[:space:]' | tr A-F a-f)" | sha256sum | cut -c1-64
+}
+
+password=$(password_of "$MILLRACE_TOKEN")
 login_module='org.apache.kafka.common.security.plain.PlainLoginModule required'
 plain_users=listener.name.sasl_ssl.plain.sasl.jaas.config
 

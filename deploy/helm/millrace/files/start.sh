@@ -39,12 +39,21 @@ set_security_defaults() {
   fi
 }
 
+# The token on the volume may have replaced the token in the Secret.
+follow_token() {
+  token=$(head -n 1 data/cluster.key 2>/dev/null) || token=$MILLRACE_TOKEN
+  [ "$token" != "${followed_token:-}" ] || return 0
+  password=$(password_of "$token")
+  write_command_config "$POD.$NODES" "${CA_FILE:-$PWD/data/ca.pem}" && followed_token=$token
+}
+
 configure_access() {
   legacy_users=$(read_setting super.users $legacy_settings)
   setting super.users "User:admin;User:$operator${SUPER_USERS:+;$SUPER_USERS}${legacy_users:+;$legacy_users}"
   module=$(add_operator $legacy_settings /etc/millrace/millrace.properties)
   setting $plain_users "$module"
-  write_command_config "$POD.$NODES" "${CA_FILE:-$PWD/data/ca.pem}"
+  follow_token
+  while sleep 2 && kill -0 $$; do follow_token || true; done >/dev/null 2>&1 &
 
   authorizer=org.apache.kafka.metadata.authorizer.StandardAuthorizer
   case ${ACLS:-} in

@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
 """Renders the chart with the real helm, without a cluster."""
 
+import base64
+import hashlib
 import json
 import re
 import shutil
 import tempfile
 import unittest
+import zlib
 from pathlib import Path
 
 import yaml
@@ -173,6 +176,15 @@ class ChartTest(unittest.TestCase):
                          '^M required user_ada="a;b"' + operator)
         with self.assertRaisesRegex(AssertionError, "must end with"):
             login_module(name + "=${env:USERS}")
+
+    def test_both_forms_of_a_token_give_the_password_that_nodes_derive(self):
+        digits = "fb" * 32
+        secret = bytes.fromhex(digits)
+        token = "millrace-" + base64.urlsafe_b64encode(secret + zlib.crc32(secret).to_bytes(4)).decode()
+        expected = hashlib.sha256(b"millrace-operator:" + digits.encode()).hexdigest()
+        for text in (digits, digits.upper(), token):
+            script = 'MILLRACE_TOKEN=$1; . "$0"; printf %s "$password"'
+            self.assertEqual(expected, run("busybox", "sh", "-euc", script, CHART / "files/login.sh", text))
 
     def test_only_the_old_config_map_lowers_security(self):
         old = "etc/millrace-legacy/millrace.properties"
