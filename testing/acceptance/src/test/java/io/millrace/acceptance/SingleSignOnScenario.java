@@ -9,6 +9,7 @@ import io.millrace.cli.CliRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.json.JsonOutput;
 import java.net.URI;
+import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
@@ -175,12 +176,15 @@ class SingleSignOnScenario {
         admin.expect(201, "POST", "users", "{\"name\": \"carl\", \"password\": \"carl-secret\"}");
         admin.as("carl", "carl-secret").get("topics");
 
-        browser.open(URI.create("about:blank"));
-        browser.open(cluster.balancer.uri("#/topics"));
-        browser.clickText(SIGN_ON);
-        browser.type("input[name=person]", "admin");
-        browser.clickText("Continue");
-        browser.awaitText("dialog", "belongs to a user of the cluster");
+        for (var name : List.of("carl", "admin", "other-app")) {
+            var token = cluster.provider.fetchToken(name, cluster.authority.toTrustStore());
+            var uri = URI.create("http://127.0.0.1:%d/api/v1/topics".formatted(cluster.httpPorts.getFirst()));
+            var request = HttpRequest.newBuilder(uri)
+                    .header("Authorization", "Bearer " + token)
+                    .build();
+            assertEquals(
+                    name.equals("other-app") ? 200 : 401, HttpApi.send(request).status(), name);
+        }
     }
 
     @Test
