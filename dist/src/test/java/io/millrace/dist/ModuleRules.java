@@ -377,6 +377,8 @@ final class ModuleRules {
             "io/millrace/node/startup/NodeConfig",
             "io/millrace/node/cluster/NodeRegistration",
             "io/millrace/node/recovery/RecoverCommand",
+            "io/millrace/node/keys/ReplaceTokenCommand",
+            "io/millrace/node/keys/TokenReplacement",
             "io/millrace/node/BackupsCommand",
             "io/millrace/node/StartCommand",
             "io/millrace/node/startup/SystemClock",

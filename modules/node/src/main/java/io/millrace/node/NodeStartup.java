@@ -328,7 +328,7 @@ final class NodeStartup {
                 config.values(),
                 local.files().generation(),
                 quorum::image,
-                image -> BackupSecrets.seal(image, member.keys().current()));
+                image -> BackupSecrets.seal(image, member.keys().current(), Uuid::randomUuid));
         tiering.ifPresent(setup -> resources.push(setup.store()));
         var brokerConfig = brokerConfig(local, quorum, member.keys(), tlsListeners, tiering);
         var broker = BrokerRuntime.start(local.loops().all(), context, quorum, member.configs(), brokerConfig);

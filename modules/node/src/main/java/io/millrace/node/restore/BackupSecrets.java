@@ -17,6 +17,7 @@ import io.millrace.rpc.SealedText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
 /// Encrypts the secret settings of nodes in a backup, and decrypts them for a restore. They are encrypted if the
@@ -31,11 +32,13 @@ public final class BackupSecrets {
     private BackupSecrets() {}
 
     /// The metadata as a backup stores it.
-    public static ClusterImage seal(ClusterImage image, ClusterKey key) {
+    ///
+    /// @param nonces generates a new random id on each call
+    public static ClusterImage seal(ClusterImage image, ClusterKey key, Supplier<Uuid> nonces) {
         if (!image.level().includes(ClusterLevel.REPLACEABLE_TOKEN)) return image;
         var records = new ArrayList<MetadataRecord>(List.of(new TokenIdsSet(new TokenIds(key.id(), Uuid.ZERO_UUID))));
         for (var secret : in(image)) {
-            var sealed = SealedText.seal(key, purpose(secret), secret.value().getBytes(UTF_8), Uuid.randomUuid());
+            var sealed = SealedText.seal(key, purpose(secret), secret.value().getBytes(UTF_8), nonces.get());
             records.add(new ConfigSet(secret.resource(), secret.name(), sealed));
         }
         return image.after(records, image.index());

@@ -16,6 +16,7 @@ import io.millrace.rpc.ClusterKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 class BackupSecretsTest {
@@ -24,7 +25,7 @@ class BackupSecretsTest {
     private static final ConfigResource ALL = ConfigResource.ALL_BROKERS;
 
     private final ClusterImage image = imageAt(ClusterLevel.NEWEST);
-    private final ClusterImage backup = BackupSecrets.seal(image, KEY);
+    private final ClusterImage backup = BackupSecrets.seal(image, KEY, Uuid::randomUuid);
 
     @Test
     void onlyTheTokenBringsSecretsBack() {
@@ -49,7 +50,7 @@ class BackupSecretsTest {
     @Test
     void aBackupOfAnOlderLevelStaysAsItIs() {
         var older = imageAt(ClusterLevel.PAUSED_FETCHES);
-        assertSame(older, BackupSecrets.seal(older, KEY));
+        assertSame(older, BackupSecrets.seal(older, KEY, Uuid::randomUuid));
         assertSame(older, BackupSecrets.open(older, Optional.empty()).image());
     }
 
