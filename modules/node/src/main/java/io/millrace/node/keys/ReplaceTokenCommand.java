@@ -145,7 +145,8 @@ public final class ReplaceTokenCommand {
         var known = chosen.or(() -> Optional.ofNullable(keyFile.next()))
                 .filter(key -> key.id().equals(announced));
         if (known.isPresent()) return known.get();
-        if (chosen.filter(key -> key.equals(keyFile.key()) || keyFile.replaced().contains(key.id())).isPresent())
+        if (chosen.filter(key -> key.equals(keyFile.key()) || keyFile.replaced().contains(key.id()))
+                .isPresent())
             throw new CommandFailure(
                     USAGE, "the cluster has this token, or has had it", "make a new one: openssl rand -hex 32");
         if (!announced.equals(Uuid.ZERO_UUID))

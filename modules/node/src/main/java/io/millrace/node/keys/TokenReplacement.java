@@ -94,6 +94,9 @@ public final class TokenReplacement implements AutoCloseable {
         } catch (IOException e) {
             throw DataDirSetup.startupException(config.dataDir(), e);
         }
+        if (isReplacing())
+            LOG.warn(
+                    "the old token is still accepted; to end its replacement: millrace cluster replace-token --finish");
         loop.execute(() -> watch(image, loop));
         return Map.of(
                 PeerApi.DESCRIBE_TOKENS,
