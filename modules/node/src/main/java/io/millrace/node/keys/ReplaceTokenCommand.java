@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// `millrace cluster replace-token`: gives all nodes the next token, and with `--finish` makes them drop the token
 /// in use. It authenticates as nodes do, with the key in a data directory.
@@ -127,7 +128,9 @@ public final class ReplaceTokenCommand {
     private void begin(ReplacementPlan plan) throws CommandFailure, InterruptedException {
         var announced = plan.local().announced();
         var next = chooseToken(announced);
-        if (!confirm(plan, next.id(), "Give the new token to these nodes?")) return;
+        // a dry run has made up a token that no node will get
+        var shown = options.isDryRun() && !next.id().equals(announced) ? null : next.id();
+        if (!confirm(plan, shown, "Give the new token to these nodes?")) return;
         commit(node -> client.announce(node, next.id(), announced));
         distribute(next);
         var todo = new ArrayList<>(plan.consequences());
@@ -252,9 +255,10 @@ public final class ReplaceTokenCommand {
     }
 
     /// Shows the nodes and the consequences, and returns whether to go on.
-    private boolean confirm(ReplacementPlan plan, Uuid next, String question) throws CommandFailure {
+    private boolean confirm(ReplacementPlan plan, @Nullable Uuid next, String question) throws CommandFailure {
         var out = options.isJson() ? System.err : System.out;
-        out.println("the token with the id %s is replaced by %s, on these nodes:".formatted(formerId(), next));
+        out.println("the token with the id %s is replaced by %s, on these nodes:"
+                .formatted(formerId(), next == null ? "a new token" : next));
         for (var node : nodes) out.println("  node %d at %s".formatted(node.id(), node.address()));
         if (options.isDryRun()) {
             print(next, "nothing was changed. With the second step:", plan.consequences());
@@ -271,22 +275,24 @@ public final class ReplaceTokenCommand {
         throw new CommandFailure(FAILED, "nothing was changed", "");
     }
 
-    private void print(Uuid next, String outcome, List<String> notes) {
+    private void print(@Nullable Uuid next, String outcome, List<String> notes) {
         if (options.isJson()) {
             System.out.println(Json.toJson(Json.object(
-                    "step", options.isFinish() ? "finish" : "begin",
-                    "dryRun", options.isDryRun(),
-                    "oldTokenId", formerId().toString(),
-                    "newTokenId", next.toString(),
+                    "step",
+                    options.isFinish() ? "finish" : "begin",
+                    "dryRun",
+                    options.isDryRun(),
+                    "oldTokenId",
+                    formerId().toString(),
+                    "newTokenId",
+                    next == null ? null : next.toString(),
                     "nodes",
-                            Json.array(
-                                    nodes,
-                                    node -> Json.object(
-                                            "id",
-                                            node.id(),
-                                            "address",
-                                            node.address().toString())),
-                    "notes", notes)));
+                    Json.array(
+                            nodes,
+                            node -> Json.object(
+                                    "id", node.id(), "address", node.address().toString())),
+                    "notes",
+                    notes)));
             return;
         }
         System.out.println(outcome);
