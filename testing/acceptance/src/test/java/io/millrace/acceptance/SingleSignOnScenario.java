@@ -9,7 +9,6 @@ import io.millrace.cli.CliRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.json.JsonOutput;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
@@ -176,15 +175,10 @@ class SingleSignOnScenario {
         admin.expect(201, "POST", "users", "{\"name\": \"carl\", \"password\": \"carl-secret\"}");
         admin.as("carl", "carl-secret").get("topics");
 
-        for (var name : List.of("carl", "admin", "other-app")) {
-            var token = cluster.provider.fetchToken(name, cluster.authority.toTrustStore());
-            var uri = URI.create("http://127.0.0.1:%d/api/v1/topics".formatted(cluster.httpPorts.getFirst()));
-            var request = HttpRequest.newBuilder(uri)
-                    .header("Authorization", "Bearer " + token)
-                    .build();
-            assertEquals(
-                    name.equals("other-app") ? 200 : 401, HttpApi.send(request).status(), name);
-        }
+        admin.expect(201, "POST", "users", "{\"name\": \"orders-app\", \"password\": \"app-secret\"}");
+        admin.expect(401, "GET", "topics", "");
+        run("user delete orders-app --yes").exits(0);
+        Await.until("the name is free", () -> admin.send("GET", "topics", "").status() == 200);
     }
 
     @Test

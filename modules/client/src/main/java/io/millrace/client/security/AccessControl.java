@@ -125,8 +125,8 @@ public final class AccessControl {
     }
 
     private static void requireNoneTurnedOff(SortedMap<Integer, State> states) throws ClientException {
-        var open = new TreeSet<>(states.keySet());
-        open.removeIf(node -> states.get(node).authorizer() != Authorizer.OFF);
+        var open = new TreeSet<Integer>();
+        for (var node : states.entrySet()) if (node.getValue().authorizer() == Authorizer.OFF) open.add(node.getKey());
         if (!open.isEmpty())
             throw conflict(
                     "%s would stay open, because authorizer.class.name is set to nothing there"

@@ -58,8 +58,8 @@ public record TypedAcls(List<Acl> typed) {
                 .toList();
         if (denials.isEmpty()) return;
         var logins = AccessControl.logins(kafka);
-        var withoutGroups = new TreeSet<>(logins.keySet());
-        withoutGroups.removeIf(node -> logins.get(node).haveGroups());
+        var withoutGroups = new TreeSet<Integer>();
+        for (var node : logins.entrySet()) if (!node.getValue().haveGroups()) withoutGroups.add(node.getKey());
         boolean areAllStored = !logins.isEmpty() && logins.values().stream().allMatch(LoginKinds::areOnlyStoredUsers);
         for (var denial : denials) {
             var name = denial.principal().substring(denial.principal().indexOf(':') + 1);

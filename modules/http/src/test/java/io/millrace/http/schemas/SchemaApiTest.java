@@ -42,7 +42,7 @@ class SchemaApiTest {
                     return topic;
                 },
                 store,
-                null,
+                AccessPolicy.DEFAULT,
                 _ -> {});
         var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100);
         var sockets = new ArrayList<Socket>();
