@@ -103,6 +103,7 @@ class ReplaceTokenScenario {
                     Await.until("the end of an open connection", () -> !isServed(open));
             }
 
+            putBackAndRepair(oldAuthority);
             for (int id = 1; id <= 3; id++) {
                 assertFalse(cluster.read(id, "ca.pem").contains(oldAuthority));
                 assertAccepted(adminSettings(id));
@@ -165,6 +166,15 @@ class ReplaceTokenScenario {
             again.awaitSuccess();
         }
         load.awaitProgress();
+    }
+
+    /// Node 3 is put back to the old authority, and is repaired as the manual says.
+    private void putBackAndRepair(String oldAuthority) throws IOException {
+        cluster.node(3).kill9();
+        Files.writeString(cluster.dataDir(3).resolve("ca.pem"), oldAuthority);
+        for (var file : List.of("cluster.key", "admin.properties"))
+            Files.delete(cluster.dataDir(3).resolve(file));
+        cluster.start(3, "--token", NEXT_TOKEN);
     }
 
     private void assertOldNodesAreRefused() {

@@ -65,12 +65,23 @@ public final class KeyFiles {
     /// @param users as they are after the switch
     void switchToNext(AccessControlImage users) throws IOException {
         var changed = stored.switched();
-        trust(changed.keys());
-        var password = adminPassword(changed.key());
-        if (hasAuthority() && AdministratorFiles.isPassword(password, users))
-            administrator.setPassword(address, authorities(changed.keys()), password);
+        derive(changed.keys(), users);
         changed.write(dataDir);
         stored = changed;
+    }
+
+    /// Brings the derived files up to date after a crash in the first step, or after `cluster.key` was written
+    /// anew.
+    void repair(AccessControlImage users) throws IOException {
+        var keys = stored.keys();
+        if (keys.size() > 1 || administrator.trustsOtherThan(authorities(keys).getFirst())) derive(keys, users);
+    }
+
+    private void derive(List<ClusterKey> keys, AccessControlImage users) throws IOException {
+        trust(keys);
+        var password = adminPassword(keys.getFirst());
+        if (hasAuthority() && AdministratorFiles.isPassword(password, users))
+            administrator.setPassword(address, authorities(keys), password);
     }
 
     private void trust(List<ClusterKey> keys) throws IOException {

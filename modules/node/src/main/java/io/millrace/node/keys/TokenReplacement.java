@@ -90,13 +90,15 @@ public final class TokenReplacement implements AutoCloseable {
         var image = quorum.image();
         try {
             switchIfDue(image);
-            if (isReplacing()) files.saveNext(keys.newest());
+            files.repair(image.accessControl());
         } catch (IOException e) {
             throw DataDirSetup.startupException(config.dataDir(), e);
         }
-        if (isReplacing())
+        if (image.properties().tokenIds().isReplacing())
             LOG.warn(
-                    "the old token is still accepted; to end its replacement: millrace cluster replace-token --finish");
+                    isReplacing()
+                            ? "the old token is still accepted; to end that: millrace cluster replace-token --finish"
+                            : "this node lacks the new token; on another node, repeat: millrace cluster replace-token");
         loop.execute(() -> watch(image, loop));
         return Map.of(
                 PeerApi.DESCRIBE_TOKENS,

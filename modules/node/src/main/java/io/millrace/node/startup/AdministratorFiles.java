@@ -12,6 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +50,20 @@ public record AdministratorFiles(Path dataDir) {
                 .results()
                 .findFirst()
                 .map(found -> found.group());
+    }
+
+    /// Whether `ca.pem` has the authority of another token.
+    public boolean trustsOtherThan(CertificateAuthority current) throws IOException {
+        if (!hasAuthority()) return false;
+        try (var in = Files.newInputStream(Administrator.authority(dataDir))) {
+            return CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
+                    .map(X509Certificate.class::cast)
+                    .filter(trusted -> CertificateAuthority.isOfCluster(
+                            trusted.getSubjectX500Principal().getName()))
+                    .anyMatch(trusted -> !current.hasKeyOf(trusted));
+        } catch (CertificateException _) {
+            return true; // a damaged file is of no use to clients
+        }
     }
 
     /// Makes `ca.pem` have these authorities.
