@@ -156,6 +156,7 @@ record OperationSample<Q, A>(
                 false,
                 new AccessStateOperation.LoginKinds(true, false, true),
                 true,
+                false,
                 List.of(refused),
                 true);
         var cut = ByteBuffer.wrap(new byte[] {1, 2, 3});

@@ -119,7 +119,7 @@ public final class AccessDecisions {
         var current = currentImage.get();
         if (!current.hasSameRights(image)) {
             forget();
-            rules = policy.rulesIn(current.accessControl().mode());
+            rules = policy.rulesIn(current.accessControl());
         }
         image = current;
     }

@@ -85,6 +85,18 @@ class ClosedByDefaultScenario {
         assertEquals(200, statusOfRead(launch(second, network(second.port())), "admin"));
     }
 
+    @Test
+    void theDeletionOfAUserOpensNoTopicWhereTopicsWithoutAclsAreOpen() throws Exception {
+        var node = start("first", "--token", TOKEN, "--new-cluster", "--set", "allow.everyone.if.no.acl.found=true");
+        run(node, "topic", "create", "salaries").exits(0);
+        for (var user : List.of("anna", "billing")) createUser(node, user);
+        run(node, "acl", "allow", "anna", "read", "topic", "salaries").exits(0);
+
+        run(node, "user", "delete", "anna", "--yes").exits(0);
+
+        assertEquals(403, statusOfRead(node, "billing"));
+    }
+
     private void permissionsDoWhatTheySay(Node node) throws Exception {
         createUser(node, "anna");
         run(node, "acl", "allow", "anna", "read", "topic", "salaries").exits(0);

@@ -41,7 +41,7 @@ public record AccessPreview(
 
     public Promise<Reply<State>> answer(RequestContext context, boolean withClients) {
         var image = context.image();
-        var rules = policy.rulesIn(AccessControlMode.enforcedIn(image.accessControl()));
+        var rules = policy.rulesIn(image.accessControl(), AccessControlMode.enforcedIn(image.accessControl()));
         boolean isEnforced = policy.isEnforced(image);
         boolean admitsSender = new EffectiveRights(rules, image, context.client())
                 .decide(Operation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)
@@ -61,6 +61,7 @@ public record AccessPreview(
                     image.accessControl().mode().isEnforced(),
                     loginKinds(image),
                     admitsSender,
+                    rules.allowsResourcesWithoutAcl(),
                     clients.stream().limit(MAX_CLIENTS).toList(),
                     clients.size() <= MAX_CLIENTS && loops.stream().allMatch(OfLoop::isComplete)));
         });

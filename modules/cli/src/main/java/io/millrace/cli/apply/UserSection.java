@@ -5,6 +5,7 @@ import static io.millrace.model.NameText.shellWord;
 import io.millrace.cli.command.CommandException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Plan;
+import io.millrace.client.security.AccessControl;
 import io.millrace.client.security.Acls;
 import io.millrace.client.security.Users;
 import io.millrace.model.access.Acl;
@@ -119,8 +120,13 @@ final class UserSection implements Section {
             if (wanted.containsKey(name) || !claims.mayPrune("users", user)) continue;
             var self = changes.kafka().user();
             if (self.equals("User:" + name)) changes.warn("user %s stays: it runs this command".formatted(name));
-            else
-                changes.prune(List.of(user), users.delete(name, permissionsToDelete(changes, name, acls), self, false));
+            else {
+                var permissions = permissionsToDelete(changes, name, acls);
+                changes.prune(
+                        List.of(user),
+                        AccessControl.keepClosed(changes.kafka(), permissions)
+                                .then(users.delete(name, permissions, self, false)));
+            }
         }
     }
 

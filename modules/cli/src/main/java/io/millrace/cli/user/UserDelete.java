@@ -9,6 +9,7 @@ import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.LastAdministratorOption;
 import io.millrace.client.plan.Plan;
+import io.millrace.client.security.AccessControl;
 import io.millrace.client.security.Acls;
 import io.millrace.client.security.Users;
 import io.millrace.json.Json;
@@ -45,8 +46,8 @@ final class UserDelete extends AdminCommand {
     @Override
     public int execute() throws Exception {
         var acls = Acls.readIfEnabled(kafka(), "User:" + name);
-        var plan = Users.read(kafka(), name)
-                .delete(name, acls, kafka().user(), lastAdministrator.isConfirmed())
+        var plan = AccessControl.keepClosed(kafka(), acls)
+                .then(Users.read(kafka(), name).delete(name, acls, kafka().user(), lastAdministrator.isConfirmed()))
                 .then(new Plan(List.of(), warnings(acls)));
         var question = "Delete user %s? Its clients cannot log in any more, and its permissions end.".formatted(name);
         if (!dryRun.run(this, plan, confirmation, question)) return ExitCode.OK;

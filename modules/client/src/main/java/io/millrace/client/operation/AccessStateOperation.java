@@ -24,6 +24,7 @@ public final class AccessStateOperation
     /// @param isEnforced    whether the node limits its clients now
     /// @param isRecorded    whether the metadata says that the cluster has access control
     /// @param admitsSender  whether the sender may change ACLs once access control is on
+    /// @param opensWithoutAcl whether everybody may use a resource that has no ACL
     /// @param clients       the connected clients that would be refused something
     /// @param hasAllClients false if the node has more clients than it can record or report
     public record State(
@@ -32,6 +33,7 @@ public final class AccessStateOperation
             boolean isRecorded,
             LoginKinds logins,
             boolean admitsSender,
+            boolean opensWithoutAcl,
             List<RefusedClient> clients,
             boolean hasAllClients) {}
 
@@ -68,6 +70,7 @@ public final class AccessStateOperation
         out.flag(state.logins().areOnlyStoredUsers());
         out.flag(state.logins().haveGroups());
         out.flag(state.admitsSender());
+        out.flag(state.opensWithoutAcl());
         out.list(state.clients(), client -> {
             out.text(client.principal());
             out.text(client.clientId());
@@ -87,6 +90,7 @@ public final class AccessStateOperation
                         in.flag(),
                         in.flag(),
                         new LoginKinds(in.flag(), in.flag(), in.flag()),
+                        in.flag(),
                         in.flag(),
                         in.list(() -> new RefusedClient(in.text(), in.text(), in.text(), in.list(in::text))),
                         in.flag()));

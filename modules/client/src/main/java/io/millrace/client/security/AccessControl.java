@@ -23,8 +23,10 @@ import io.millrace.client.plan.Step;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.rights.AccessPolicy.Authorizer;
 import io.millrace.model.NameText;
+import io.millrace.model.access.Acl;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +78,35 @@ public final class AccessControl {
         return state.isEnforced() ? Plan.of() : Plan.of(new Change(Action.PREPARE, List.of()));
     }
 
-    /// The problem of a cluster whose clients log in, and then may do everything. Asks only the node of the session.
+    /// The plan that must run before a user's permissions are deleted. Where everybody may use a resource without
+    /// ACLs, it leaves a denial for that user on each resource that would lose its last ACL.
+    public static Plan keepClosed(RequestSender kafka, List<Acl> ofUser) throws IOException, InterruptedException {
+        var deleted =
+                new LinkedHashSet<>(ofUser.stream().filter(Acl::isAllowing).toList());
+        if (deleted.isEmpty()
+                || ask(kafka, kafka.nodeId(), false)
+                        .filter(State::opensWithoutAcl)
+                        .isEmpty()) return Plan.of();
+        var remaining = Acls.read(kafka).stream()
+                .filter(acl -> !deleted.contains(acl))
+                .map(Acl::resources)
+                .distinct()
+                .toList();
+        var denials = deleted.stream()
+                .filter(acl -> remaining.stream().noneMatch(other -> other.covers(acl.resources())))
+                .map(acl ->
+                        new Acl(acl.resources(), acl.principal(), Acl.ANY_HOST, acl.operation(), Acl.Permission.DENY))
+                .distinct()
+                .toList();
+        if (denials.isEmpty()) return Plan.of();
+        return new Plan(
+                List.of(new Acls.Create(denials, true)),
+                List.of(
+                        "denials take the place of permissions, because allow.everyone.if.no.acl.found would open their resources to everybody"));
+    }
+
+    /// The problem of a cluster whose clients log in, and then may do everything. Asks only the node of the
+    /// session.
     ///
     /// @throws UnansweredException if it is unknown whether the cluster is open
     public static Optional<ClusterProblem> findProblem(RequestSender kafka) throws IOException, InterruptedException {
@@ -172,7 +202,7 @@ public final class AccessControl {
         public String description() {
             return switch (action) {
                 case PREPARE -> "let the cluster have ACLs, which have no effect yet";
-                case ENABLE -> "turn access control on";
+                case ENABLE -> "turn access control on; a stored user named admin may then do everything";
             };
         }
 

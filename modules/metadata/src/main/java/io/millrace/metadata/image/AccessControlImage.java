@@ -1,5 +1,6 @@
 package io.millrace.metadata.image;
 
+import io.millrace.config.SaslSettings;
 import io.millrace.model.PersistentTreeMap;
 import io.millrace.model.access.AclSet;
 import java.util.List;
@@ -43,10 +44,11 @@ public record AccessControlImage(
         return !passwordsOf(principal).isEmpty();
     }
 
-    /// Whether a name such as `ann` is the cluster's own, so that no identity provider may give it to anybody. The name
-    /// of the administrator keeps its permissions while there is no such user.
+    /// Whether a name such as `ann` is the cluster's own, so that no identity provider may give it to anybody.
+    /// `super.users` may name the administrator and the operator where there are no such users.
     public boolean isOwnName(String name) {
         return name.equals(AccessControlMode.ADMIN)
+                || name.equals(SaslSettings.OPERATOR)
                 || name.equals("ANONYMOUS")
                 || !passwordsOfUser(name).isEmpty();
     }

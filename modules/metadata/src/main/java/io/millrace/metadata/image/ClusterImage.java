@@ -266,6 +266,7 @@ public final class ClusterImage {
     public boolean hasSameRights(ClusterImage other) {
         return accessControl.acls() == other.accessControl.acls()
                 && accessControl.mode() == other.accessControl.mode()
+                && accessControl.scramCredentials() == other.accessControl.scramCredentials()
                 && topics.views() == other.topics.views()
                 && provenance() == other.provenance();
     }

@@ -2,6 +2,7 @@ package io.millrace.metadata.rights;
 
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
+import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.metadata.image.AccessControlMode;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.access.AccessRules;
@@ -59,14 +60,22 @@ public record AccessPolicy(Authorizer authorizer, AccessRules configured) {
 
     /// The rules for clients; null if they may do everything.
     public @Nullable AccessRules rules(ClusterImage image) {
-        return isEnforced(image) ? rulesIn(image.accessControl().mode()) : null;
+        return isEnforced(image) ? rulesIn(image.accessControl()) : null;
     }
 
-    /// The rules that this node has if it limits its clients in a cluster with this mode.
-    public AccessRules rulesIn(AccessControlMode mode) {
-        if (configured.superUsers().containsAll(mode.administrators())) return configured;
+    /// The rules that this node has if it limits its clients in a cluster with these users and this mode.
+    public AccessRules rulesIn(AccessControlImage access) {
+        return rulesIn(access, access.mode());
+    }
+
+    /// The same for another mode. An administrator counts only while it is a stored user: otherwise its name may
+    /// be that of anybody with a certificate or a Kerberos ticket.
+    public AccessRules rulesIn(AccessControlImage access, AccessControlMode mode) {
+        var administrators =
+                mode.administrators().stream().filter(access::hasPassword).toList();
+        if (configured.superUsers().containsAll(administrators)) return configured;
         var superUsers = new LinkedHashSet<>(configured.superUsers());
-        superUsers.addAll(mode.administrators());
+        superUsers.addAll(administrators);
         return new AccessRules(superUsers, configured.allowsResourcesWithoutAcl());
     }
 
@@ -78,7 +87,7 @@ public record AccessPolicy(Authorizer authorizer, AccessRules configured) {
         var settings = new HashMap<String, String>();
         if (authorizer == Authorizer.UNSET)
             settings.put(AccessSettings.AUTHORIZER.name(), AccessSettings.STANDARD_AUTHORIZER);
-        var rules = rulesIn(mode);
+        var rules = rulesIn(image.accessControl());
         if (!rules.equals(configured))
             settings.put(AccessSettings.SUPER_USERS.name(), String.join(";", rules.superUsers()));
         return settings;

@@ -17,12 +17,14 @@ import io.millrace.metadata.image.MetadataRecord.StoreClockSet;
 import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;
 import io.millrace.metadata.image.StoreClock;
+import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -91,6 +93,35 @@ class FollowedUsersTest {
         assertEquals(List.of("ben", "cleo"), FollowedUsers.names(image));
         assertNothingIsLeftOfAnnaOrTheOldPassword(image);
         assertEquals(AccessControlMode.WITH_ADMIN, image.accessControl().mode());
+    }
+
+    @Test
+    void aUserThatMayBeAnotherOfTheSameNameKeepsOnlyThePermissionsThatItStillHas() {
+        var resources = DENIAL.resources();
+        var lost = new Acl(resources, "User:ben", "*", Operation.DELETE, Acl.Permission.ALLOW);
+        var kept = new AclAdded(
+                new Uuid(3, 2), new Acl(resources, "User:ben", "*", Operation.WRITE, Acl.Permission.ALLOW));
+        var before = with(with(older, new AclAdded(new Uuid(3, 1), lost)), kept);
+        var after = with(newest, kept);
+
+        for (var image : List.of(
+                FollowedUsers.update(before, after),
+                follow(RecoveredMetadataTest.recover(before).image(), after)))
+            assertEquals(
+                    Set.of(DENIAL, kept.acl()),
+                    Set.copyOf(image.accessControl().acls().byId().values()));
+    }
+
+    @Test
+    void theAdministratorIsASuperUserOnlyWhileItIsAStoredUser() {
+        assertEquals(
+                Set.of(), AccessPolicy.DEFAULT.rulesIn(newest.accessControl()).superUsers());
+
+        var withAdmin = with(newest, password("admin", 8));
+        assertEquals(
+                Set.of("User:admin"),
+                AccessPolicy.DEFAULT.rulesIn(withAdmin.accessControl()).superUsers());
+        assertFalse(withAdmin.hasSameRights(newest));
     }
 
     private void assertNothingIsLeftOfAnnaOrTheOldPassword(ClusterImage image) {

@@ -29,7 +29,7 @@ public record ResourcePattern(ResourceType type, String name, boolean isPrefix) 
     }
 
     /// Whether this is a pattern for every resource that `other` is for.
-    boolean covers(ResourcePattern other) {
+    public boolean covers(ResourcePattern other) {
         if (type != other.type) return false;
         if (isForAll()) return true;
         if (other.isForAll()) return false;

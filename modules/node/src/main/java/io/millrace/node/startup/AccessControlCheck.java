@@ -67,6 +67,8 @@ public final class AccessControlCheck {
         if (isTurnedOff && image.accessControl().mode().isEnforced())
             LOG.warn("the cluster has access control, but the clients of this node may do everything, because "
                     + "authorizer.class.name is set to nothing here");
+        if (!hasAccessControl && image.accessControl().mode().equals(AccessControlMode.PREPARING))
+            LOG.warn("the ACLs of the cluster have no effect on this node until you type 'millrace acl enable'");
         // ACLs that the metadata does not account for are enforced by the settings of the other nodes
         boolean hasAcls = !image.accessControl().acls().byId().isEmpty()
                 && image.accessControl().mode().equals(AccessControlMode.UNSET);

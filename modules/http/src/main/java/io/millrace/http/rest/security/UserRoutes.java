@@ -2,6 +2,7 @@ package io.millrace.http.rest.security;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.plan.Plan;
+import io.millrace.client.security.AccessControl;
 import io.millrace.client.security.Acls;
 import io.millrace.client.security.Users;
 import io.millrace.http.rest.route.DryRun;
@@ -71,6 +72,7 @@ public final class UserRoutes {
         var users = Users.read(request.kafka(), name);
         var acls = Acls.readIfEnabled(request.kafka(), "User:" + name);
         var plan = users.delete(name, acls, request.kafka().user(), false);
+        if (!deletesAcls) plan = AccessControl.keepClosed(request.kafka(), acls).then(plan);
         // the denials end last, so the user never gains a permission
         var denials = acls.stream().filter(acl -> !acl.isAllowing()).toList();
         if (deletesAcls && !denials.isEmpty()) plan = plan.then(Plan.of(new Acls.Delete(denials, false)));
