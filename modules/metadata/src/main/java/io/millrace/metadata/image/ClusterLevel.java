@@ -107,7 +107,8 @@ public enum ClusterLevel {
     PAUSED_FETCHES(25),
 
     /// The controller advances the [StoreClock] only if it has the metadata that the sender has. Older releases
-    /// cannot read that command.
+    /// cannot read that command. Deleted records are erased from objects that have other records, which the undo of
+    /// older releases does not expect.
     CHECKED_STORE_CLOCK(26);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.

@@ -1,10 +1,11 @@
 package io.millrace.tiering.lead;
 
 import io.millrace.logdir.LogSummary;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.model.ErasureDelay;
 import io.millrace.replica.Replica;
-import io.millrace.tiering.access.TieringConfig;
+import io.millrace.tiering.access.StoreAccess;
 import java.util.concurrent.TimeUnit;
 
 /// When the leader of a partition runs an [ObjectErasure], during one leader epoch.
@@ -13,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /// back no offsets without their records.
 final class ErasureSchedule {
 
-    private final TieringConfig config;
+    private final StoreAccess access;
 
     /// The first object has no records before this offset.
     private long erasedEnd;
@@ -23,15 +24,18 @@ final class ErasureSchedule {
 
     private long sinceNs;
 
-    ErasureSchedule(TieringConfig config) {
-        this.config = config;
+    ErasureSchedule(StoreAccess access) {
+        this.access = access;
     }
 
     /// The time until the next erasure; [LogSummary#NEVER] if the first object has no deleted records. Compaction
     /// replaces the objects of a compacted topic, which an undo could not tell from an erasure.
     ///
     /// @param startOffset the records before it are not needed any more
-    long dueInMs(Replica replica, ManifestSummary summary, long startOffset, long nowNs) {
+    long dueInMs(Replica replica, ManifestSummary summary, long startOffset) {
+        // an older release would undo the deletion with the erased object
+        if (!access.image().level().includes(ClusterLevel.CHECKED_STORE_CLOCK)) return LogSummary.NEVER;
+        long nowNs = access.nowNs();
         long cleanEnd = Math.max(erasedEnd, summary.offsets().first());
         if (startOffset <= cleanEnd
                 || replica.tiers().logConfig().compaction().isEnabled()
@@ -41,7 +45,7 @@ final class ErasureSchedule {
             sinceNs = nowNs;
         }
         long waitMs = Math.max(
-                config.lookback().toMillis(),
+                access.config().lookback().toMillis(),
                 ErasureDelay.forBytes(summary.oldest().bytes()));
         return waitMs - TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs);
     }

@@ -91,7 +91,7 @@ final class PartitionLeader {
         this.leadership = leadership;
         this.turns = turns;
         this.uploads = new UploadSchedule(access.config(), leadership.remote().objects() != null);
-        this.erasures = new ErasureSchedule(access.config());
+        this.erasures = new ErasureSchedule(access);
         this.nextChangeNs = access.nowNs();
         this.nextExpiryNs = nextChangeNs;
         this.nextErasureNs = nextChangeNs;
@@ -166,7 +166,7 @@ final class PartitionLeader {
             long nowMs = access.time().nowMs();
             dueInMs = Math.min(dueInMs, Expiry.dueInMs(tiers.logConfig(), summary, nowMs));
             dueInMs = Math.min(dueInMs, StoreCompaction.dueInMs(replica, summary, nowMs));
-            long erasureInMs = erasures.dueInMs(replica, summary, replica.logStartOffset(), access.nowNs());
+            long erasureInMs = erasures.dueInMs(replica, summary, replica.logStartOffset());
             dueInMs = Math.min(
                     dueInMs, Math.max(erasureInMs, TimeUnit.NANOSECONDS.toMillis(nextErasureNs - access.nowNs())));
         }
@@ -253,7 +253,7 @@ final class PartitionLeader {
 
     private boolean isErasureDue(Partition partition, ManifestSummary summary) {
         long startOffset = partition.deletions().input().firstKeptOffset();
-        return erasures.dueInMs(partition, summary, startOffset, access.nowNs()) <= 0
+        return erasures.dueInMs(partition, summary, startOffset) <= 0
                 && erasures.endOffset() <= startOffset
                 && hasPassed(nextErasureNs)
                 && partition.takesRecords()
