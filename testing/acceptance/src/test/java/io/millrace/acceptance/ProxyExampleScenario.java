@@ -31,7 +31,7 @@ class ProxyExampleScenario {
     void theExampleServesItsOwnSiteOnly(BrokerProcess broker) throws Exception {
         HttpApi.of(broker).get("topics");
         var certificate = SecureBroker.createServerCertificate(CertificateAuthority.ofCluster("proxy"), directory);
-        var manual = Files.readString(Path.of("..", "..", "docs", "operate", "security.md"));
+        var manual = Files.readString(Path.of("..", "..", "docs", "reference", "security.md"));
         var example = manual.split("```nginx", -1)[1]
                 .split("```", -1)[0]
                 .replace("listen 443", "listen 127.0.0.1:" + port)
