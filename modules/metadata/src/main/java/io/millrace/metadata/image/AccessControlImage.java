@@ -5,6 +5,7 @@ import io.millrace.model.PersistentTreeMap;
 import io.millrace.model.access.AclSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -93,108 +94,67 @@ public record AccessControlImage(
     }
 
     AccessControlImage withQuotas(PersistentTreeMap<QuotaEntity, Map<String, Double>> quotas) {
-        return new AccessControlImage(
-                quotas,
-                scramCredentials,
-                firstCredentials,
-                acls,
-                exceededDiskQuotas,
-                tokens,
-                revocations,
-                mode,
-                followedUsers);
+        return changed(copy -> copy.quotas = quotas);
     }
 
     AccessControlImage withScramCredentials(
             PersistentTreeMap<ScramUser, ScramCredential> scramCredentials,
             PersistentTreeMap<ScramUser, ScramCredential> firstCredentials) {
-        return new AccessControlImage(
-                quotas,
-                scramCredentials,
-                firstCredentials,
-                acls,
-                exceededDiskQuotas,
-                tokens,
-                revocations,
-                mode,
-                followedUsers);
+        return changed(copy -> {
+            copy.scramCredentials = scramCredentials;
+            copy.firstCredentials = firstCredentials;
+        });
     }
 
     AccessControlImage with(AclSet acls) {
-        return new AccessControlImage(
-                quotas,
-                scramCredentials,
-                firstCredentials,
-                acls,
-                exceededDiskQuotas,
-                tokens,
-                revocations,
-                mode,
-                followedUsers);
+        return changed(copy -> copy.acls = acls);
     }
 
     AccessControlImage with(TopicPrefixes exceededDiskQuotas) {
-        return new AccessControlImage(
-                quotas,
-                scramCredentials,
-                firstCredentials,
-                acls,
-                exceededDiskQuotas,
-                tokens,
-                revocations,
-                mode,
-                followedUsers);
+        return changed(copy -> copy.exceededDiskQuotas = exceededDiskQuotas);
     }
 
     AccessControlImage with(DelegationTokens tokens) {
-        return new AccessControlImage(
-                quotas,
-                scramCredentials,
-                firstCredentials,
-                acls,
-                exceededDiskQuotas,
-                tokens,
-                revocations,
-                mode,
-                followedUsers);
+        return changed(copy -> copy.tokens = tokens);
     }
 
     AccessControlImage with(RevokedSessions revocations) {
-        return new AccessControlImage(
-                quotas,
-                scramCredentials,
-                firstCredentials,
-                acls,
-                exceededDiskQuotas,
-                tokens,
-                revocations,
-                mode,
-                followedUsers);
+        return changed(copy -> copy.revocations = revocations);
     }
 
     AccessControlImage with(AccessControlMode mode) {
-        return new AccessControlImage(
-                quotas,
-                scramCredentials,
-                firstCredentials,
-                acls,
-                exceededDiskQuotas,
-                tokens,
-                revocations,
-                mode,
-                followedUsers);
+        return changed(copy -> copy.mode = mode);
     }
 
     AccessControlImage withFollowedUsers(PersistentTreeMap<String, Boolean> followedUsers) {
+        return changed(copy -> copy.followedUsers = followedUsers);
+    }
+
+    private AccessControlImage changed(Consumer<Copy> change) {
+        var copy = new Copy();
+        change.accept(copy);
         return new AccessControlImage(
-                quotas,
-                scramCredentials,
-                firstCredentials,
-                acls,
-                exceededDiskQuotas,
-                tokens,
-                revocations,
-                mode,
-                followedUsers);
+                copy.quotas,
+                copy.scramCredentials,
+                copy.firstCredentials,
+                copy.acls,
+                copy.exceededDiskQuotas,
+                copy.tokens,
+                copy.revocations,
+                copy.mode,
+                copy.followedUsers);
+    }
+
+    /// The parts of this image, of which some are then replaced.
+    private final class Copy {
+        PersistentTreeMap<QuotaEntity, Map<String, Double>> quotas = quotas();
+        PersistentTreeMap<ScramUser, ScramCredential> scramCredentials = scramCredentials();
+        PersistentTreeMap<ScramUser, ScramCredential> firstCredentials = firstCredentials();
+        AclSet acls = acls();
+        TopicPrefixes exceededDiskQuotas = exceededDiskQuotas();
+        DelegationTokens tokens = tokens();
+        RevokedSessions revocations = revocations();
+        AccessControlMode mode = mode();
+        PersistentTreeMap<String, Boolean> followedUsers = followedUsers();
     }
 }
