@@ -69,12 +69,12 @@ class ApiCredentialsTest {
             case NONE -> broker.connect();
             case WRONG -> broker.logIn("wrong");
             case EXPIRED -> {
-                var client = broker.logIn("admin");
+                var client = broker.logIn("root");
                 broker.fixture.clock.advance(PopulatedBroker.SESSION.toMillis() + 1);
                 yield client;
             }
             case WITHOUT_RIGHTS -> broker.logIn("anna");
-            case RIGHT -> broker.logIn("admin");
+            case RIGHT -> broker.logIn("root");
         };
     }
 

@@ -64,7 +64,7 @@ class GroupLoginsTest {
         add(Acl.Permission.DENY);
         assertFalse(mayCreateToken("ann.ops"));
         assertTrue(mayCreateToken("ann.sales"));
-        assertTrue(mayCreateToken("admin.ops"));
+        assertTrue(mayCreateToken("root.ops"));
     }
 
     private void add(Acl.Permission permission) {

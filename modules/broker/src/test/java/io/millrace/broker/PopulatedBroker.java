@@ -39,7 +39,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// The only node of a cluster, with access control, and with a listener on which clients log in. There may be a
-/// topic, a group and a transactional id with the name that all sample requests contain. Only user `admin` may use
+/// topic, a group and a transactional id with the name that all sample requests contain. Only user `root` may use
 /// them.
 final class PopulatedBroker implements AutoCloseable {
 
@@ -70,7 +70,7 @@ final class PopulatedBroker implements AutoCloseable {
         fixture = new BrokerFixture(directory, 1);
         groups = fixture.groupCoordinator();
         transactions = fixture.transactionCoordinator();
-        table = fixture.table(new AccessRules(Set.of("User:admin"), false), groups, transactions);
+        table = fixture.table(new AccessRules(Set.of("User:root"), false), groups, transactions);
         var requests = new KafkaFrameHandler(table, fixture.shards, fixture.clock, fixture.metrics, fixture.memory);
         var settings = new SaslLogin.Settings(Map.of("OAUTHBEARER", Duration.ZERO), Map.of(), PopulatedBroker::verify);
         handler = new SaslFrameHandler(
@@ -84,7 +84,7 @@ final class PopulatedBroker implements AutoCloseable {
         TOPICS.forEach((name, id) -> {
             if (!name.equals(SampleRequest.NAME) || existing.contains(ResourceType.TOPIC)) createTopic(name, id);
         });
-        var admin = logIn("admin");
+        var admin = logIn("root");
         if (existing.contains(ResourceType.TRANSACTIONAL_ID)) {
             var begin = new InitProducerIdRequestData()
                     .setTransactionalId(SampleRequest.NAME)
@@ -190,7 +190,7 @@ final class PopulatedBroker implements AutoCloseable {
     }
 
     private String ask(ApiKeys api, int version, ApiMessage request) {
-        var admin = logIn("admin");
+        var admin = logIn("root");
         var response = new ResponseFrame(
                         api, version, send(admin, api, version, request).value())
                 .text();

@@ -79,7 +79,7 @@ class BrokerLoginTest {
                 new SaslAuthenticateResponseData()
                         .setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
                         .setErrorMessage("wrong\npassword" + "!".repeat(9_000)));
-        assertFails(reply, "refused the login: wrong password", "!...; check the credentials");
+        assertFails(reply, "refused the login: wrong\\u000apassword", "!...; check the credentials");
     }
 
     @Test
