@@ -62,7 +62,6 @@ data:
       printf '%s:%s' "$operator" "$(echo "$digits" | tr -d '[:space:]' | tr A-F a-f)" | sha256sum | cut -c1-64
     }
 
-    password=$(password_of "$MILLRACE_TOKEN")
     login_module='org.apache.kafka.common.security.plain.PlainLoginModule required'
     plain_users=listener.name.sasl_ssl.plain.sasl.jaas.config
 
@@ -81,7 +80,7 @@ data:
     add_operator() {
       module=$(read_setting $plain_users "$@")
       case ${module:="$login_module;"} in
-        *\;*) printf '%s user_%s="%s";\n' "${module%;*}" "$operator" "$password" ;;
+        *\;*) printf '%s user_%s="%s";\n' "${module%;*}" "$operator" "$(password_of "$MILLRACE_TOKEN")" ;;
         *) echo "$plain_users must end with ';', so that $operator can be added to it" >&2 && return 2 ;;
       esac
     }
@@ -92,13 +91,13 @@ data:
       mv "$1.new" "$1"
     }
 
-    # write_command_config HOST CA_FILE
+    # write_command_config HOST CA_FILE TOKEN
     write_command_config() {
       write_secret "$MILLRACE_COMMAND_CONFIG" <<END
     bootstrap.servers=$1:9092
     security.protocol=SASL_SSL
     sasl.mechanism=PLAIN
-    sasl.jaas.config=$login_module username="$operator" password="$password";
+    sasl.jaas.config=$login_module username="$operator" password="$(password_of "$3")";
     ssl.truststore.type=PEM
     ssl.truststore.location=$2
     END
@@ -149,8 +148,7 @@ data:
     follow_token() {
       token=$(head -n 1 data/cluster.key 2>/dev/null) || token=$MILLRACE_TOKEN
       [ "$token" != "${followed_token:-}" ] || return 0
-      password=$(password_of "$token")
-      write_command_config "$POD.$NODES" "${CA_FILE:-$PWD/data/ca.pem}" && followed_token=$token
+      write_command_config "$POD.$NODES" "${CA_FILE:-$PWD/data/ca.pem}" "$token" && followed_token=$token
     }
 
     configure_access() {
@@ -336,7 +334,7 @@ spec:
         app.kubernetes.io/instance: millrace
         app.kubernetes.io/part-of: millrace
       annotations:
-        checksum/settings: 718c9427e3797d759f21d7f2a0e7123aba769062ec0edcb672031cc96ce6f44e
+        checksum/settings: acc417c508a2e065b6dd820fcb31f95b7fca5cc933cf1954b5d5ce503ec5b545
     spec:
       serviceAccountName: millrace
       # The preStop hook may copy the replicas of a removed node, or wait for another node. Other stops take seconds.

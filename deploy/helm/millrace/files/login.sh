@@ -10,7 +10,6 @@ password_of() {
   printf '%s:%s' "$operator" "$(echo "$digits" | tr -d '[:space:]' | tr A-F a-f)" | sha256sum | cut -c1-64
 }
 
-password=$(password_of "$MILLRACE_TOKEN")
 login_module='org.apache.kafka.common.security.plain.PlainLoginModule required'
 plain_users=listener.name.sasl_ssl.plain.sasl.jaas.config
 
@@ -29,7 +28,7 @@ read_setting() {
 add_operator() {
   module=$(read_setting $plain_users "$@")
   case ${module:="$login_module;"} in
-    *\;*) printf '%s user_%s="%s";\n' "${module%;*}" "$operator" "$password" ;;
+    *\;*) printf '%s user_%s="%s";\n' "${module%;*}" "$operator" "$(password_of "$MILLRACE_TOKEN")" ;;
     *) echo "$plain_users must end with ';', so that $operator can be added to it" >&2 && return 2 ;;
   esac
 }
@@ -40,13 +39,13 @@ write_secret() {
   mv "$1.new" "$1"
 }
 
-# write_command_config HOST CA_FILE
+# write_command_config HOST CA_FILE TOKEN
 write_command_config() {
   write_secret "$MILLRACE_COMMAND_CONFIG" <<END
 bootstrap.servers=$1:9092
 security.protocol=SASL_SSL
 sasl.mechanism=PLAIN
-sasl.jaas.config=$login_module username="$operator" password="$password";
+sasl.jaas.config=$login_module username="$operator" password="$(password_of "$3")";
 ssl.truststore.type=PEM
 ssl.truststore.location=$2
 END

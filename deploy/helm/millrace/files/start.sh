@@ -43,8 +43,7 @@ set_security_defaults() {
 follow_token() {
   token=$(head -n 1 data/cluster.key 2>/dev/null) || token=$MILLRACE_TOKEN
   [ "$token" != "${followed_token:-}" ] || return 0
-  password=$(password_of "$token")
-  write_command_config "$POD.$NODES" "${CA_FILE:-$PWD/data/ca.pem}" && followed_token=$token
+  write_command_config "$POD.$NODES" "${CA_FILE:-$PWD/data/ca.pem}" "$token" && followed_token=$token
 }
 
 configure_access() {

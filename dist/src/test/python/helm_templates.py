@@ -183,8 +183,8 @@ class ChartTest(unittest.TestCase):
         token = "millrace-" + base64.urlsafe_b64encode(secret + zlib.crc32(secret).to_bytes(4)).decode()
         expected = hashlib.sha256(b"millrace-operator:" + digits.encode()).hexdigest()
         for text in (digits, digits.upper(), token):
-            script = 'MILLRACE_TOKEN=$1; . "$0"; printf %s "$password"'
-            self.assertEqual(expected, run("busybox", "sh", "-euc", script, CHART / "files/login.sh", text))
+            script = '. "$0"; password_of "$1"'
+            self.assertEqual(expected, run("busybox", "sh", "-euc", script, CHART / "files/login.sh", text).strip())
 
     def test_only_the_old_config_map_lowers_security(self):
         old = "etc/millrace-legacy/millrace.properties"
