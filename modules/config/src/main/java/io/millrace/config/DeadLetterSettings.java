@@ -11,7 +11,8 @@ public final class DeadLetterSettings {
     /// After the name of a dead-letter topic: the group and the transactional id of its redrives.
     public static final String REDRIVE_SUFFIX = ".redrive";
 
-    private static final String DEFAULT_PREFIX = "dlq.";
+    /// How the name of a group's own dead-letter topic begins.
+    public static final String DEFAULT_PREFIX = "dlq.";
     private static final int MAX_TOPIC_LENGTH = 249;
 
     // ---- of a server

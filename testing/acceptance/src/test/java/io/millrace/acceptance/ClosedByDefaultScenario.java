@@ -113,6 +113,7 @@ class ClosedByDefaultScenario {
                 "topics of User:anna",
                 run(node, "user", "create", "acme", "--prefix", "acme", "--password-file", passwordFile()));
         assertRefused("topics of User:billing", run(node, "acl", "allow", "billing", "tenant", "acmecorp.dev."));
+        assertRefused("dead letters", run(node, "acl", "allow", "billing", "tenant", "dlq."));
         assertRefused("nested: true", apply(node, "acls: [{user: billing, allow: tenant, resource: acme}]"));
         assertRefused("authorizer.groups.claim", run(node, "acl", "deny", "Group:x", "read", "topic", "salaries"));
         assertRefused("never matches", run(node, "acl", "deny", "anna", "read", "topic", "*.secret"));

@@ -151,7 +151,7 @@ public final class AccessControl {
     private static ClientException olderRelease() {
         return conflict(
                 "the upgrade of the cluster is not complete",
-                "restart all nodes with the new release, and then run: millrace cluster upgrade");
+                "when all nodes run the new release, complete it: millrace cluster upgrade");
     }
 
     private static void requireNoneTurnedOff(SortedMap<Integer, State> states) throws ClientException {

@@ -6,6 +6,7 @@ import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
+import io.millrace.config.DeadLetterSettings;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import io.millrace.model.access.Operation;
@@ -30,13 +31,17 @@ public final class TenantRights {
     private TenantRights() {}
 
     /// Throws if one of two tenants would get the topics of the other, because its prefix is the beginning of the
-    /// other prefix. Tenants may share the same prefix.
+    /// other prefix. Tenants may share the same prefix. Dead-letter topics count as those of another tenant.
     ///
     /// @param all    the ACLs of the cluster
     /// @param nested how the user says that it is meant
     public static void requireApart(String user, String prefix, Collection<Acl> all, String nested)
             throws ClientException {
         var principal = Acls.principal(user);
+        if (DeadLetterSettings.DEFAULT_PREFIX.startsWith(prefix))
+            throw new ClientException(new Failure.Conflict(
+                    "with the prefix %s, %s could delete the dead letters of all queues".formatted(prefix, principal),
+                    "choose another prefix; if it is meant, " + nested));
         var existing = new HashSet<>(all);
         for (var acl : all) {
             var other = acl.resources().name();
