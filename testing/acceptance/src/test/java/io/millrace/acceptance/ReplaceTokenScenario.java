@@ -118,6 +118,7 @@ class ReplaceTokenScenario {
             assertOldNodesAreRefused();
             assertEquals(sorted(written), sorted(consume("orders")));
             assertLinkStillLogsIn(sourceAddress);
+            assertRemovedRecipientIsNamed();
             assertBackupsNeedTheirToken(beforeSwitch);
         }
     }
@@ -131,7 +132,7 @@ class ReplaceTokenScenario {
             assertEquals(2, unconfirmed.awaitExit(Await.DEFAULT_TIMEOUT), unconfirmed.transcript());
         }
         try (var command = replaceToken("--yes", "--token-file", "token")) {
-            awaitError(command, "node 3 lacks the new token");
+            awaitError(command, "node 3 has not confirmed the new token");
             command.kill9();
         }
         try (var early = replaceToken("--yes", "--finish", "--timeout", "1s")) {
@@ -169,11 +170,17 @@ class ReplaceTokenScenario {
     }
 
     /// Node 3 is put back to the old authority, and is repaired as the manual says.
-    private void putBackAndRepair(String oldAuthority) throws IOException {
+    private void putBackAndRepair(String oldAuthority) throws Exception {
         cluster.node(3).kill9();
         Files.writeString(cluster.dataDir(3).resolve("ca.pem"), oldAuthority);
         for (var file : List.of("cluster.key", "admin.properties"))
             Files.delete(cluster.dataDir(3).resolve(file));
+        // the chart derives the password from the token with which it starts the node
+        var settings = directory.resolve("3.properties");
+        Files.writeString(
+                settings,
+                Files.readString(settings)
+                        .replace(operatorPassword(TokenCluster.FIRST_TOKEN), operatorPassword(NEXT_TOKEN)));
         cluster.start(3, "--token", NEXT_TOKEN);
     }
 
@@ -185,6 +192,17 @@ class ReplaceTokenScenario {
             for (var process : List.of(joining, copy, command)) awaitError(process, "have different keys");
             assertNotEquals(0, joining.awaitExit(Await.DEFAULT_TIMEOUT));
             assertEquals(3, command.awaitExit(Await.DEFAULT_TIMEOUT));
+        }
+    }
+
+    /// In another replacement, node 3 is removed between the steps. Its disk has the new token.
+    private void assertRemovedRecipientIsNamed() {
+        run("cluster", "replace-token", "--yes", "--data", "data-1");
+        cluster.node(3).kill9();
+        try (var command = replaceToken("--yes", "--finish")) {
+            awaitError(command, "node 3 has not confirmed the new token");
+            runAsAdmin("node", "remove", "3", "--yes", "--fewer-copies");
+            assertTrue(String.join("\n", command.awaitSuccess().lines()).contains("WARNING: node 3 was removed"));
         }
     }
 

@@ -11,7 +11,8 @@ public sealed interface TokenCommand extends ControllerCommand {
     /// Lets nodes save the token with this id.
     ///
     /// @param abandoned the id of an announced token that no node has; zero if no token is announced
-    record AnnounceToken(Uuid id, Uuid abandoned) implements TokenCommand {}
+    /// @param recipients further nodes that are about to be sent the token
+    record AnnounceToken(Uuid id, Uuid abandoned, List<Integer> recipients) implements TokenCommand {}
 
     /// Makes nodes drop the token in use for the announced token, and replaces what was derived from it.
     ///

@@ -20,6 +20,7 @@ import io.millrace.metadata.image.TokenIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -40,9 +41,12 @@ final class TokenRules {
     }
 
     private static ControllerResult announce(TokenIds ids, AnnounceToken command) {
-        if (ids.next().equals(command.id())) return ControllerResult.responseOnly(new Done());
-        if (!ids.next().equals(command.abandoned())) return refuseOtherReplacement();
-        return new ControllerResult(List.of(new TokenIdsSet(new TokenIds(ids.current(), command.id()))), new Done());
+        boolean isAnnounced = ids.next().equals(command.id());
+        if (!isAnnounced && !ids.next().equals(command.abandoned())) return refuseOtherReplacement();
+        var recipients = new TreeSet<>(command.recipients());
+        if (isAnnounced) recipients.addAll(ids.recipients());
+        var changed = new TokenIds(ids.current(), command.id(), List.copyOf(recipients));
+        return new ControllerResult(changed.equals(ids) ? List.of() : List.of(new TokenIdsSet(changed)), new Done());
     }
 
     /// Invariant: every node of the cluster has a token before the cluster switches to it.
@@ -56,7 +60,7 @@ final class TokenRules {
                         Errors.INVALID_REQUEST,
                         "Node %d has joined meanwhile, and lacks the token.".formatted(node.id()));
         var records = new ArrayList<MetadataRecord>();
-        records.add(new TokenIdsSet(new TokenIds(command.id(), Uuid.ZERO_UUID)));
+        records.add(new TokenIdsSet(new TokenIds(command.id(), Uuid.ZERO_UUID, ids.recipients())));
         for (var link : command.links()) reseal(image, link).ifPresent(records::add);
         if (command.administrator() != null) replacePassword(image, command.administrator(), records);
         for (var token : image.accessControl().delegationTokens().values())

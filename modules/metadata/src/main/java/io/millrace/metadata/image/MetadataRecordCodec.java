@@ -359,6 +359,7 @@ public final class MetadataRecordCodec {
             case MetadataRecord.TokenIdsSet(var ids) -> {
                 out.uuid(ids.current());
                 out.uuid(ids.next());
+                ValueCodecs.ids(ids.recipients(), out);
                 yield 55;
             }
             case LinkRecord link -> LinkRecordCodec.writeBody(link, out);
@@ -449,7 +450,7 @@ public final class MetadataRecordCodec {
             case 49 -> new MetadataRecord.SessionExpired(in.uuid());
             case 50 -> new MetadataRecord.AccessControlSet(AccessControlMode.read(in));
             case 51 -> new MetadataRecord.UserFollowed(in.text());
-            case 55 -> new MetadataRecord.TokenIdsSet(new TokenIds(in.uuid(), in.uuid()));
+            case 55 -> new MetadataRecord.TokenIdsSet(new TokenIds(in.uuid(), in.uuid(), ValueCodecs.ids(in)));
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

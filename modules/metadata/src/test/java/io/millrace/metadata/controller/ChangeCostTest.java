@@ -248,7 +248,7 @@ class ChangeCostTest {
                 decided("turn access control on", new AccessCommand.SetAccessControl(AccessControlMode.WITH_ADMIN)),
                 decided("follow a deleted user", new StoreCommand.FollowUsers(List.of("user-5"), List.of())),
                 applied(new MetadataRecord.UserFollowed("user-99")),
-                decided("announce a token", new TokenCommand.AnnounceToken(NEW_ID, Uuid.ZERO_UUID)),
+                decided("announce a token", new TokenCommand.AnnounceToken(NEW_ID, Uuid.ZERO_UUID, List.of(1))),
                 decided("log out", new RevokeSession(NEW_ID, 1_000)));
     }
 

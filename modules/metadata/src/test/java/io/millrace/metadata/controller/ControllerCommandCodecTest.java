@@ -266,7 +266,7 @@ class ControllerCommandCodecTest {
                     ID),
             new LoginCommand.AddOwnerGroups("User:a", List.of("Group:c")),
             new LoginCommand.RevokeSession(ID, 5),
-            new TokenCommand.AnnounceToken(ID, Uuid.ZERO_UUID),
+            new TokenCommand.AnnounceToken(ID, Uuid.ZERO_UUID, List.of(1)),
             new TokenCommand.SwitchToken(
                     ID, List.of(1, 2), List.of(new TokenCommand.ResealedLink(ID, "a", "b")), null, true),
             new AccessCommand.SetAccessControl(AccessControlMode.WITH_ADMIN),

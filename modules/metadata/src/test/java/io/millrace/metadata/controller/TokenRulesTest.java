@@ -43,30 +43,42 @@ class TokenRulesTest {
 
     @Test
     void anAnnouncedTokenIsOnlyReplacedByACommandThatNamesIt() {
-        run(new AnnounceToken(NEXT, Uuid.ZERO_UUID));
-        assertInstanceOf(Done.class, run(new AnnounceToken(NEXT, Uuid.ZERO_UUID)));
-        assertInstanceOf(Refused.class, run(new AnnounceToken(OTHER, Uuid.ZERO_UUID)));
+        run(new AnnounceToken(NEXT, Uuid.ZERO_UUID, List.of(1)));
+        assertInstanceOf(Done.class, run(new AnnounceToken(NEXT, Uuid.ZERO_UUID, List.of(1))));
+        assertInstanceOf(Refused.class, run(new AnnounceToken(OTHER, Uuid.ZERO_UUID, List.of(1))));
 
-        assertInstanceOf(Done.class, run(new AnnounceToken(OTHER, NEXT)));
+        assertInstanceOf(Done.class, run(new AnnounceToken(OTHER, NEXT, List.of(1))));
         assertInstanceOf(Refused.class, run(new SwitchToken(NEXT, List.of(), List.of(), null, true)));
     }
 
     @Test
+    void theRecipientsOfATokenAreRememberedUntilAnotherIsAnnounced() {
+        run(new AnnounceToken(NEXT, Uuid.ZERO_UUID, List.of(3)));
+        run(new AnnounceToken(NEXT, NEXT, List.of(1)));
+        assertEquals(List.of(1, 3), image.properties().tokenIds().recipients());
+
+        run(new AnnounceToken(OTHER, NEXT, List.of(2)));
+        assertEquals(List.of(2), image.properties().tokenIds().recipients());
+    }
+
+    @Test
     void aNodeThatWasNotAskedStopsTheSwitch() {
-        run(new AnnounceToken(NEXT, Uuid.ZERO_UUID));
+        run(new AnnounceToken(NEXT, Uuid.ZERO_UUID, List.of(1)));
         apply(new NodeRegistered(new Node(4, OTHER, OTHER, "", List.of(), NodeState.FENCED)));
 
         assertInstanceOf(Refused.class, run(new SwitchToken(NEXT, List.of(1), List.of(), null, true)));
         for (int i = 0; i < 2; i++)
             assertInstanceOf(Done.class, run(new SwitchToken(NEXT, List.of(1, 4), List.of(), null, true)));
-        assertEquals(new TokenIds(NEXT, Uuid.ZERO_UUID), image.properties().tokenIds());
+        assertEquals(
+                new TokenIds(NEXT, Uuid.ZERO_UUID, List.of(1)),
+                image.properties().tokenIds());
     }
 
     @Test
     void onlyDelegationTokensOfTheNextTokenAndOfOtherUsersOutlastTheSwitch() {
         apply(new MetadataRecord.AccessControlSet(AccessControlMode.WITH_ADMIN));
         apply(new ScramSet(ADMIN, new ScramCredential("b2xk", "", "", 4096)));
-        run(new AnnounceToken(NEXT, Uuid.ZERO_UUID));
+        run(new AnnounceToken(NEXT, Uuid.ZERO_UUID, List.of(1)));
         var kept = TokenIds.mark(new Uuid(2, 2), NEXT);
         createToken(new Uuid(1, 1), "User:ann");
         createToken(kept, "User:ann");
@@ -81,7 +93,7 @@ class TokenRulesTest {
 
     @Test
     void aSecretKeyInTheSettingsKeepsDelegationTokensAndADeletedAdministratorStaysDeleted() {
-        run(new AnnounceToken(NEXT, Uuid.ZERO_UUID));
+        run(new AnnounceToken(NEXT, Uuid.ZERO_UUID, List.of(1)));
         createToken(OTHER, "User:ann");
 
         run(new SwitchToken(NEXT, List.of(), List.of(), new ScramChange(ADMIN, NEW_PASSWORD), false));
@@ -93,7 +105,7 @@ class TokenRulesTest {
     @Test
     void nothingIsStoredThatAnOlderReleaseCannotRead() {
         image = ClusterImage.EMPTY;
-        assertInstanceOf(Refused.class, run(new AnnounceToken(NEXT, Uuid.ZERO_UUID)));
+        assertInstanceOf(Refused.class, run(new AnnounceToken(NEXT, Uuid.ZERO_UUID, List.of(1))));
     }
 
     private void createToken(Uuid id, String owner) {

@@ -149,8 +149,8 @@ class MetadataRecordCodecTest {
                             ID, "a", "b", List.of(), new DelegationToken.Times(1, 2, 3), List.of("c"))),
                     "2f011b010203040506070811121314151617180161016200020406010163"),
             Map.entry(
-                    new MetadataRecord.TokenIdsSet(new TokenIds(ID, Uuid.ZERO_UUID)),
-                    "370120" + "01020304050607081112131415161718" + "00".repeat(16)),
+                    new MetadataRecord.TokenIdsSet(new TokenIds(ID, Uuid.ZERO_UUID, List.of())),
+                    "370121" + "01020304050607081112131415161718" + "00".repeat(17)),
             Map.entry(new MetadataRecord.SessionRevoked(ID, 1), "3001110102030405060708111213141516171802"),
             Map.entry(
                     new MetadataRecord.AccessControlSet(AccessControlMode.WITH_ADMIN),

@@ -131,7 +131,7 @@ public final class ReplaceTokenCommand {
         // a dry run has made up a token that no node will get
         var shown = options.isDryRun() && !next.id().equals(announced) ? null : next.id();
         if (!confirm(plan, shown, "Give the new token to these nodes?")) return;
-        commit(node -> client.announce(node, next.id(), announced));
+        commit(node -> client.announce(node, next.id(), announced, List.of(local.id())));
         distribute(next);
         var todo = new ArrayList<>(plan.consequences());
         todo.add("then run this again with --finish");
@@ -183,9 +183,18 @@ public final class ReplaceTokenCommand {
             commit(node -> client.switchToken(node, next.id(), reports.keySet(), plan.replacesAdminPassword()));
         }
         awaitAll("may still accept the old token", node -> {
-            if (!client.describe(node).current().equals(next.id())) throw new IOException("it has not switched yet");
+            var report = client.describe(node);
+            if (!report.current().equals(next.id())) throw new IOException("it has not switched yet");
+            reports.put(node.id(), report);
         });
-        print(next.id(), "the token is replaced: no node accepts the old token any more", plan.followUps(formerId()));
+        var exposed = reports.getOrDefault(local.id(), own).removedRecipients();
+        var todo = new ArrayList<String>();
+        for (int node : exposed)
+            todo.add(
+                    "WARNING: node %d was removed after it had got the new token: wipe its disk, or replace the token again"
+                            .formatted(node));
+        todo.addAll(plan.followUps(formerId()));
+        print(next.id(), "the token is replaced: no node of the cluster accepts the old token any more", todo);
     }
 
     private Uuid formerId() {
@@ -195,10 +204,14 @@ public final class ReplaceTokenCommand {
 
     /// The local node comes first, so that this command can be repeated here.
     private void distribute(ClusterKey next) throws CommandFailure, InterruptedException {
-        await("lacks the new token", List.of(local), node -> client.save(node, next));
-        awaitAll("lacks the new token", node -> {
+        var state = "has not confirmed the new token";
+        await(state, List.of(local), node -> client.save(node, next));
+        awaitAll(state, node -> {
+            // also shows that the node at this address belongs to the cluster
+            var report = client.describe(node);
+            if (!report.has(next.id())) client.announce(local, next.id(), next.id(), List.of(node.id()));
             client.save(node, next);
-            reports.put(node.id(), client.describe(node));
+            reports.put(node.id(), report);
         });
     }
 
@@ -245,7 +258,9 @@ public final class ReplaceTokenCommand {
 
     private void dropRemoved(List<Member> pending) {
         try {
-            var members = client.describe(local).nodes().keySet();
+            var own = client.describe(local);
+            reports.put(local.id(), own);
+            var members = own.nodes().keySet();
             pending.removeIf(node -> !members.contains(node.id()));
             nodes.removeIf(node -> !members.contains(node.id()));
             reports.keySet().retainAll(members);

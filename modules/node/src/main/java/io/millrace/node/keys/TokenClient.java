@@ -56,18 +56,17 @@ final class TokenClient implements AutoCloseable {
     }
 
     /// See `TokenCommand.AnnounceToken`.
-    void announce(Member node, Uuid id, Uuid abandoned) throws IOException {
+    void announce(Member node, Uuid id, Uuid abandoned, List<Integer> recipients) throws IOException {
         var request = new FieldWriter();
         request.uuid(id);
         request.uuid(abandoned);
+        request.list(recipients, other -> request.number(other));
         requireDone(send(node, PeerApi.ANNOUNCE_TOKEN, request, COMMIT_TIMEOUT));
     }
 
     /// Gives a node the next token.
     void save(Member node, ClusterKey next) throws IOException {
         if (!keys.all().contains(next)) keys.set(List.of(keys.current(), next));
-        // first finds out who has the address
-        describe(node);
         var request = new FieldWriter();
         request.text(next.token());
         requireDone(send(node, PeerApi.SAVE_TOKEN, request, TIMEOUT));

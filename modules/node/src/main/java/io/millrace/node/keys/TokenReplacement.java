@@ -44,6 +44,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -156,6 +157,9 @@ public final class TokenReplacement implements AutoCloseable {
                 isReplacing() ? keys.newest().id() : Uuid.ZERO_UUID,
                 image.properties().tokenIds().next(),
                 nodes,
+                image.properties().tokenIds().recipients().stream()
+                        .filter(id -> !nodes.containsKey(id))
+                        .toList(),
                 files.hasAuthority(),
                 files.checkAdminPassword(image.accessControl()),
                 dependents(image));
@@ -176,8 +180,8 @@ public final class TokenReplacement implements AutoCloseable {
 
     private Promise<ByteBuffer> onAnnounce(RpcCaller caller, ByteBuffer request) {
         var in = new FieldReader(request);
-        var command = new AnnounceToken(in.uuid(), in.uuid());
-        return submit(caller, command, command.id());
+        var command = new AnnounceToken(in.uuid(), in.uuid(), in.list(in::number));
+        return submit(caller, command, command.id(), command.recipients());
     }
 
     private Promise<ByteBuffer> onSave(RpcCaller caller, ByteBuffer request) {
@@ -219,7 +223,7 @@ public final class TokenReplacement implements AutoCloseable {
                                         .toList(),
                                 replacesAdminPassword ? AdministratorFiles.change(KeyFiles.adminPassword(next)) : null,
                                 derivesDelegationTokens()))
-                .flatMap(command -> submit(caller, command, id));
+                .flatMap(command -> submit(caller, command, id, nodes));
     }
 
     /// Empty for a login that could not be decrypted before either.
@@ -241,17 +245,19 @@ public final class TokenReplacement implements AutoCloseable {
                 .isEmpty();
     }
 
-    private Promise<ByteBuffer> submit(RpcCaller caller, TokenCommand command, Uuid id) {
+    private Promise<ByteBuffer> submit(RpcCaller caller, TokenCommand command, Uuid id, List<Integer> nodes) {
         var connection = caller.connection();
         var client = new Client(
                 "ClusterToken", connection.remoteAddress().getAddress().getHostAddress());
         return quorum.submitWithRetries(command, connection.loop()).map(response -> {
             var refused = response instanceof Refused refusal ? refusal : null;
+            var names = Stream.concat(
+                    Stream.of("cluster token " + id), nodes.stream().map(node -> "node " + node));
             audit.log(new AuditTrail.Entry(
                     client,
                     "millrace-cli",
                     command instanceof AnnounceToken ? "BeginTokenReplacement" : "FinishTokenReplacement",
-                    List.of("cluster token " + id),
+                    names.toList(),
                     true,
                     refused == null ? List.of() : List.of(refused.code().name())));
             return UTF_8.encode(refused == null ? "" : refused.message());

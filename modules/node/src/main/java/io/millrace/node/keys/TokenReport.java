@@ -14,12 +14,14 @@ import org.apache.kafka.common.Uuid;
 /// @param next         the id of the next token that the node has saved; zero if it has none
 /// @param announced    the id of the next token in the node's metadata; zero if there is none
 /// @param nodes        all nodes of the cluster, with their addresses for other nodes
+/// @param removedRecipients the nodes that may have been sent the newest token, and were removed since
 /// @param hasAuthority whether the node has ever had a certificate from the cluster's own authority
 record TokenReport(
         Uuid current,
         Uuid next,
         Uuid announced,
         SortedMap<Integer, HostPort> nodes,
+        List<Integer> removedRecipients,
         boolean hasAuthority,
         AdminPassword adminPassword,
         Dependents dependents) {
@@ -57,6 +59,7 @@ record TokenReport(
         out.uuid(next);
         out.uuid(announced);
         out.map(nodes, id -> out.number(id), address -> out.text(address.toString()));
+        out.list(removedRecipients, id -> out.number(id));
         out.flag(hasAuthority);
         out.choice(adminPassword, List.of(AdminPassword.values()));
         out.flag(dependents.hasAdmin());
@@ -74,6 +77,7 @@ record TokenReport(
                 in.uuid(),
                 in.uuid(),
                 in.map(in::number, () -> HostPort.parse(in.text())),
+                in.list(in::number),
                 in.flag(),
                 in.choice(List.of(AdminPassword.values())),
                 new Dependents(in.flag(), in.number(), in.list(in::text), in.list(in::text), in.flag()));

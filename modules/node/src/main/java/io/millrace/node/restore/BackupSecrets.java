@@ -36,7 +36,8 @@ public final class BackupSecrets {
     /// @param nonces generates a new random id on each call
     public static ClusterImage seal(ClusterImage image, ClusterKey key, Supplier<Uuid> nonces) {
         if (!image.level().includes(ClusterLevel.REPLACEABLE_TOKEN)) return image;
-        var records = new ArrayList<MetadataRecord>(List.of(new TokenIdsSet(new TokenIds(key.id(), Uuid.ZERO_UUID))));
+        var records = new ArrayList<MetadataRecord>(
+                List.of(new TokenIdsSet(new TokenIds(key.id(), Uuid.ZERO_UUID, List.of()))));
         for (var secret : in(image)) {
             var sealed = SealedText.seal(key, purpose(secret), secret.value().getBytes(UTF_8), nonces.get());
             records.add(new ConfigSet(secret.resource(), secret.name(), sealed));

@@ -476,7 +476,7 @@ public final class ControllerCommandCodec {
             case 93 -> new AccessCommand.SetAccessControl(AccessControlMode.read(in));
             case 94 -> new StoreCommand.FollowUsers(in.list(in::text), MetadataRecordCodec.decode(in.bytes()));
             case 89, 90, 91 -> LoginCommandCodec.read(type, in);
-            case 98 -> new TokenCommand.AnnounceToken(in.uuid(), in.uuid());
+            case 98 -> new TokenCommand.AnnounceToken(in.uuid(), in.uuid(), in.list(in::number));
             case 99 -> TokenCommandCodec.switchToken(in);
             case 29 -> new RenewDelegationToken(in.uuid(), in.text(), in.longNumber());
             case 30 -> new ExpireDelegationToken(in.uuid(), in.text(), in.longNumber());

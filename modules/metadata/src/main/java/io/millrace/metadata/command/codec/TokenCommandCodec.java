@@ -15,9 +15,10 @@ final class TokenCommandCodec {
     /// Returns the command's type id.
     static int write(TokenCommand command, FieldWriter out) {
         return switch (command) {
-            case AnnounceToken(var id, var abandoned) -> {
+            case AnnounceToken(var id, var abandoned, var recipients) -> {
                 out.uuid(id);
                 out.uuid(abandoned);
+                out.list(recipients, node -> out.number(node));
                 yield 98;
             }
             case SwitchToken(var id, var nodes, var links, var administrator, boolean derivesDelegationTokens) -> {
