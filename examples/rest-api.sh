@@ -179,6 +179,7 @@ if request GET acls; then
   request POST acls --data '{"principal": "User:'"$user"'", "permission": "allow", "operation": "read",
     "resource_type": "topic", "resource_name": "'"$topic"'"}'
   request DELETE "acls?$acl"
+  request POST 'acls/enable?dry_run=true' || echo 'refused'
 fi
 
 echo
