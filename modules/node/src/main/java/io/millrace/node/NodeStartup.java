@@ -218,7 +218,7 @@ final class NodeStartup {
         MonitoringServerStartup.startExport(config, metrics, identity.clusterId())
                 .ifPresent(resources::push);
         var ownCertificate = resolvedListeners.needOwnCertificate()
-                ? Optional.of(OwnCertificate.issue(config, credentials.keyFile().keys(), clock))
+                ? Optional.of(OwnCertificate.issue(config, credentials.keyFile().key(), clock))
                 : Optional.<OwnCertificate>empty();
         var listeners = resolvedListeners.loadOwnCertificate(config);
         if (monitoring == null) monitoring = resources.push(MonitoringServerStartup.open(config, metrics, progress));

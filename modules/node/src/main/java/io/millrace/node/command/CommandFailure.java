@@ -53,9 +53,4 @@ public final class CommandFailure extends Exception {
             return new CommandFailure(FAILED, String.valueOf(e.getMessage()), "");
         }
     }
-
-    /// With which the process ends.
-    public int exitCode() {
-        return exitCode;
-    }
 }

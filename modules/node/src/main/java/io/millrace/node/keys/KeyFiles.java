@@ -85,8 +85,9 @@ public final class KeyFiles {
     }
 
     private void trust(List<ClusterKey> keys) throws IOException {
-        if (certificate != null) certificate.setKeys(keys);
-        if (hasAuthority()) administrator.trust(authorities(keys), certificate != null);
+        var authorities = authorities(keys);
+        if (certificate != null) certificate.setAuthorities(authorities);
+        if (hasAuthority()) administrator.trust(authorities, certificate != null);
         reloadListeners.run();
     }
 

@@ -66,9 +66,9 @@ public final class OwnCertificate {
 
     private long lastAttemptNs;
 
-    private OwnCertificate(NodeConfig config, List<ClusterKey> keys, Clock clock) throws StartupException {
+    private OwnCertificate(NodeConfig config, CertificateAuthority authority, Clock clock) throws StartupException {
         this.file = file(config.dataDir());
-        this.authorities = authoritiesOf(keys);
+        this.authorities = List.of(authority);
         this.isOnAllAddresses = config.listeners().specs().stream()
                 .anyMatch(listener -> listener.address().isWildcard());
         this.hosts = hosts(config, isOnAllAddresses);
@@ -87,9 +87,9 @@ public final class OwnCertificate {
 
     /// Issues the certificate, unless the directory has one that is still good.
     ///
-    /// @param keys see [#setKeys]
-    public static OwnCertificate issue(NodeConfig config, List<ClusterKey> keys, Clock clock) throws StartupException {
-        var certificate = new OwnCertificate(config, keys, clock);
+    /// @param key the key of the cluster, from which its authority follows
+    public static OwnCertificate issue(NodeConfig config, ClusterKey key, Clock clock) throws StartupException {
+        var certificate = new OwnCertificate(config, CertificateAuthority.ofCluster(key.token()), clock);
         try {
             certificate.renew(false);
             return certificate;
@@ -103,19 +103,13 @@ public final class OwnCertificate {
         }
     }
 
-    /// Issues the certificate anew for changed keys.
+    /// Issues the certificate anew for changed authorities.
     ///
-    /// @param keys the authority of the first issues it. The file also has the authority of the next key, because
-    ///             it may be the trust store for the certificates of clients
-    public synchronized void setKeys(List<ClusterKey> keys) throws IOException {
-        authorities = authoritiesOf(keys);
+    /// @param changed the first issues the certificate. The file also has the others, because it may be the trust
+    ///                store for the certificates of clients
+    public synchronized void setAuthorities(List<CertificateAuthority> changed) throws IOException {
+        authorities = changed;
         renew(false);
-    }
-
-    private static List<CertificateAuthority> authoritiesOf(List<ClusterKey> keys) {
-        return keys.stream()
-                .map(key -> CertificateAuthority.ofCluster(key.token()))
-                .toList();
     }
 
     /// Renews the certificate whenever that is necessary, while the node runs.

@@ -66,7 +66,7 @@ class OwnCertificateTest {
                 return START_MS + Duration.ofDays(wallDays).toMillis();
             }
         };
-        return OwnCertificate.issue(NodeConfig.of(settings), List.of(key), clock);
+        return OwnCertificate.issue(NodeConfig.of(settings), key, clock);
     }
 
     @Test
