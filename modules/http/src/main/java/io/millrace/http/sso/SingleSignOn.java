@@ -37,7 +37,7 @@ public interface SingleSignOn {
     /// @param isRecorded false if the cluster has not confirmed the logout, so that copies of the session may last
     record Logout(URI page, boolean isRecorded) {
 
-        /// What the user is told unless the logout is recorded. The console recognises its title.
+        /// The error response for a logout that was not recorded. The console matches its title.
         public static Problem notRecorded() {
             return Problem.of(
                     503,
