@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import io.millrace.model.system.SetupQueue;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
@@ -49,7 +50,6 @@ public final class SaslFrameHandler implements FrameHandler {
     private final Consumer<Connection> onLogin;
     private final PasswordChecks checks;
     private final DelegationTokenSecrets tokenSecrets;
-    private final FileTaskRunner workers;
     private final Clock clock;
     private final Metrics.Counter logins;
     private final Metrics.Counter failedLogins;
@@ -71,7 +71,6 @@ public final class SaslFrameHandler implements FrameHandler {
         this.shards = shards;
         this.checks = checks;
         this.tokenSecrets = tokenSecrets;
-        this.workers = new FileTaskRunner(checks.executor());
         this.clock = context.clock();
         this.logins = loginCounter(context.metrics(), "success");
         this.failedLogins = loginCounter(context.metrics(), "failure");
@@ -99,12 +98,15 @@ public final class SaslFrameHandler implements FrameHandler {
         state.addCleanup(check::stop);
     }
 
-    /// Computes the next step of a login on a thread for password checks. If too many wait, the connection is
+    /// Computes the next step of a login on a thread for password checks. If that is dropped, the connection is
     /// closed without a response, so that the client tries again.
     private Promise<LoginStep> compute(Connection connection, Shard shard, Supplier<LoginStep> work) {
+        Runnable close = () -> connection.close("too many clients log in at the same time");
+        var workers = new FileTaskRunner(task -> checks.executor()
+                .execute(new SetupQueue.FirstStep(task, connection::hasEnded, () -> Shards.execute(shard, close))));
         return workers.submit(shard, work, () -> new LoginStep.Refuse("the login has failed", ""), _ -> {})
                 .orElseGet(() -> {
-                    connection.close("too many clients log in at the same time");
+                    close.run();
                     return new Promise<>();
                 });
     }

@@ -43,6 +43,11 @@ public interface Connection {
         return Requester.NODE;
     }
 
+    /// Whether either side has closed the connection, also if its loop has not noticed that. Any thread.
+    default boolean hasEnded() {
+        return false;
+    }
+
     /// Sends a frame that is no response, after the responses to the requests received so far. The caller limits
     /// how much is unsent. Loop thread only.
     default void send(OutboundFrame frame) {

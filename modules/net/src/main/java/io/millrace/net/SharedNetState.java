@@ -1,5 +1,6 @@
 package io.millrace.net;
 
+import io.millrace.model.system.SetupQueue;
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.system.Interruptions;
@@ -37,6 +38,9 @@ record SharedNetState(
     private static final int MIN_NODE_CONNECTION_LIMIT = 20_000;
     private static final long THREAD_IDLE_SECONDS = 10;
 
+    /// Beyond this, the connection that has waited longest is closed.
+    private static final int MAX_WAITING_HANDSHAKES = 20_000;
+
     static SharedNetState of(NetLimits limits, int loopCount, Clock clock, Metrics metrics) {
         int nodeConnections = Math.max(MIN_NODE_CONNECTION_LIMIT, NODE_CONNECTIONS_PER_LOOP * loopCount);
         var budgets = new EnumMap<Traffic, ReceiveBudget>(Traffic.class);
@@ -48,8 +52,8 @@ record SharedNetState(
                 budgets,
                 new NetMetrics(metrics),
                 startTlsThreads(
-                        "tls-handshake-", Math.max(1, Runtime.getRuntime().availableProcessors() / 2)),
-                startTlsThreads("node-tls-handshake-", 1),
+                        "tls-handshake-", Math.max(1, Runtime.getRuntime().availableProcessors() / 2), clock),
+                startTlsThreads("node-tls-handshake-", 1, clock),
                 new ReportedCauses(),
                 new Interruptions(clock));
         shared.metrics().registerRequestMemoryGauge(shared::requestBytes);
@@ -58,12 +62,12 @@ record SharedNetState(
 
     /// For clients half of the cores, so that many new connections at once do not slow down the event loops. Idle
     /// threads end.
-    private static Executor startTlsThreads(String name, int count) {
+    private static Executor startTlsThreads(String name, int count, Clock clock) {
         var factory = Thread.ofPlatform().name(name, 0).daemon().factory();
         var threads = new ThreadPoolExecutor(
                 count, count, THREAD_IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         threads.allowCoreThreadTimeOut(true);
-        return threads;
+        return new SetupQueue(threads, count, MAX_WAITING_HANDSHAKES, clock::monotonicNs);
     }
 
     long requestBytes() {

@@ -196,6 +196,11 @@ final class SocketConnection extends SelectionHandler implements Connection {
         return requester;
     }
 
+    @Override
+    public boolean hasEnded() {
+        return clientSocket.hasEnded();
+    }
+
     /// Whether another frame may be passed to the owner.
     boolean mayHandleFrame() {
         var limits = driver.limits();

@@ -1,5 +1,7 @@
 package io.millrace.net;
 
+import io.millrace.model.system.SetupQueue;
+import io.millrace.model.system.ClientSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// the socket did not accept. An idle connection keeps none of these.
 ///
 /// The handshake is part of reading: [#read] returns 0 until it is complete. Its key operations run on other
-/// threads, and meanwhile the connection is not read. A second handshake on a connection (renegotiation, which
+/// threads ([SetupQueue]), and meanwhile the connection is not read. A second handshake on a connection (renegotiation, which
 /// only TLS 1.2 has) is refused.
 final class TlsTransport implements Transport {
 
@@ -66,6 +68,8 @@ final class TlsTransport implements Transport {
     private boolean canContinue;
     /// Whether other threads use the engine. It is locked then, so the loop must not call it.
     private boolean isTaskRunning;
+
+    private boolean hasRunTasks;
 
     private boolean isClosedByPeer;
 
@@ -207,15 +211,33 @@ final class TlsTransport implements Transport {
 
     private void startTasks() {
         isTaskRunning = true;
-        keyOperations.execute(() -> {
-            if (!key.isValid()) return; // closed while the task was queued
-            for (var task = engine.getDelegatedTask(); task != null; task = engine.getDelegatedTask()) task.run();
-            try {
-                driver.loop().execute(this::onTasksDone);
-            } catch (RejectedExecutionException e) {
-                LOG.debug("a TLS handshake was not finished before its loop had ended", e);
-            }
-        });
+        boolean isFirstStep = !hasRunTasks && !engine.getUseClientMode();
+        hasRunTasks = true;
+        keyOperations.execute(
+                isFirstStep
+                        ? new SetupQueue.FirstStep(
+                                this::runTasks, () -> ClientSocket.hasEnded(socket), () -> callLoop(this::onDropped))
+                        : this::runTasks);
+    }
+
+    private void runTasks() {
+        if (!key.isValid()) return; // closed while the task was queued
+        for (var task = engine.getDelegatedTask(); task != null; task = engine.getDelegatedTask()) task.run();
+        callLoop(this::onTasksDone);
+    }
+
+    private void callLoop(Runnable callback) {
+        try {
+            driver.loop().execute(callback);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("a TLS handshake was not finished before its loop had ended", e);
+        }
+    }
+
+    /// The next read reports the end of the stream.
+    private void onDropped() {
+        isClosedByPeer = true;
+        onTasksDone();
     }
 
     private void onTasksDone() {

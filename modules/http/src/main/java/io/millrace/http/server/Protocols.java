@@ -1,5 +1,6 @@
 package io.millrace.http.server;
 
+import java.util.concurrent.Executor;
 import java.net.InetSocketAddress;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
@@ -77,6 +78,7 @@ final class Protocols {
 
         private final ServerTls engines;
         private final ConnectionFactory next;
+        private final Executor handshakes = QueuedTlsConnection.newQueue();
 
         Tls(ServerTls engines, ConnectionFactory next) {
             super("ssl");
@@ -88,7 +90,7 @@ final class Protocols {
         public Connection newConnection(Connector connector, EndPoint endPoint) {
             var engine = engines.createEngine((InetSocketAddress) endPoint.getRemoteSocketAddress());
             engine.setHandshakeApplicationProtocolSelector(Tls::selectProtocol);
-            var tls = new SslConnection(connector.getByteBufferPool(), connector.getExecutor(), null, endPoint, engine);
+            var tls = new QueuedTlsConnection(connector, endPoint, engine, handshakes);
             tls.getSslEndPoint().setConnection(next.newConnection(connector, tls.getSslEndPoint()));
             return configure(tls, connector, endPoint);
         }

@@ -54,6 +54,11 @@ public final class ClientSocket {
 
     /// Whether either side has closed the connection, also if requests are still unread.
     public boolean hasEnded() {
+        return hasEnded(socket);
+    }
+
+    /// The same for any TCP socket.
+    public static boolean hasEnded(Channel socket) {
         return TcpState.of(socket).hasEnded();
     }
 }

@@ -25,7 +25,7 @@ record TcpState(boolean hasEnded, Duration silence) {
     /// The position of `tcpi_last_data_recv` in `struct tcp_info`, which begins with the state.
     private static final int LAST_DATA_POSITION = 52;
 
-    /// Linked when this class is first used, so never on a node without an interruption.
+    /// Linked when this class is first used, so never on a node without an interruption or a queue of new clients.
     private static final @Nullable MethodHandle GETSOCKOPT = linkOrNull();
 
     /// Any thread.

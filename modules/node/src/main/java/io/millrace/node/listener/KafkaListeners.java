@@ -1,5 +1,6 @@
 package io.millrace.node.listener;
 
+import io.millrace.model.system.SetupQueue;
 import io.millrace.broker.CertificateFrameHandler;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.HostPort;
@@ -285,11 +286,9 @@ public final class KafkaListeners {
                 e);
     }
 
-    /// Threads for passwords, with half of the cores, so that clients that log in do not delay others. If too many
-    /// wait, further ones have to connect again.
-    public static ExecutorService passwordThreads(int cores, ThreadFactory factory) {
-        int threads = Math.max(1, cores / 2);
-        return new ThreadPoolExecutor(
-                threads, threads, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING_LOGINS), factory);
+    /// Orders the checks of passwords, and gives them half of the cores, so that clients that log in do not delay
+    /// others. If too many wait, the oldest have to connect again.
+    public static Executor passwordQueue(Executor threads, int cores, Clock clock) {
+        return new SetupQueue(threads, Math.max(1, cores / 2), MAX_WAITING_LOGINS, clock::monotonicNs);
     }
 }

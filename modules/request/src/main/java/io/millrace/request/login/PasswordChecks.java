@@ -30,7 +30,7 @@ public final class PasswordChecks {
     /// The HMACs of correct passwords. Guarded by itself: the event loops and the threads of `executor` share it.
     private final Map<StoredPassword, byte[]> correct = new LinkedHashMap<>();
 
-    /// @param executor runs the checks; throws `RejectedExecutionException` if too many wait
+    /// @param executor runs the checks, in a node a `SetupQueue`
     /// @param key      random bytes
     public PasswordChecks(Executor executor, byte[] key) {
         this.executor = executor;
@@ -52,6 +52,8 @@ public final class PasswordChecks {
 
     /// Whether the password is correct. Takes milliseconds, so it is called on a thread of [#executor].
     boolean isCorrect(StoredPassword stored, String password) {
+        // the clients of one user log in together after a restart, and all but the first have waited for nothing
+        if (isRemembered(stored, password)) return true;
         var credential = stored.credential();
         var base64 = Base64.getDecoder();
         try {
