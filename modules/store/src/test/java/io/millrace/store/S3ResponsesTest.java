@@ -128,6 +128,12 @@ class S3ResponsesTest {
     }
 
     @Test
+    void anArchivedObjectIsNamed() {
+        handler = exchange -> respondError(exchange, 403, "InvalidObjectState");
+        assertFails(REFUSED, "the object a.log is archived", store.get("a.log", 0, 1));
+    }
+
+    @Test
     void anEndpointThatIsDownIsNamed() throws IOException {
         try (var portHolder = new Socket()) {
             portHolder.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

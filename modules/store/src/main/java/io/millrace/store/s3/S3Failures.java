@@ -83,6 +83,10 @@ final class S3Failures {
                     + (isThrottled(e) ? " throttles requests (" + response + ")" : " responds " + response));
         return switch (code) {
             case "NoSuchKey" -> new Failure(Failure.Kind.NOT_FOUND, "there is no object " + key);
+            case "InvalidObjectState" ->
+                refused(("the object %s is archived: restore it to a storage class that can be read at once, and let"
+                                + " neither a lifecycle rule nor Intelligent-Tiering archive objects")
+                        .formatted(key));
             case "NoSuchBucket" ->
                 refused("there is no bucket %s at %s: create it".formatted(bucket.name(), settings.service()));
             case "InvalidAccessKeyId" ->

@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 /// ```
 /// cluster                                              the id of the cluster that owns the store
 /// generations/<cluster id>                             the number of the last recovery of its quorum
-/// checks/<node>                                        written and deleted by the check at each start
+/// checks/<node>, checks/<node>-<time>                  written by the checks of a node
 /// backups/...                                          metadata, group offsets and schemas
 /// delayed/<cluster id>/...                             the delayed records that backups name
 /// holds/<cluster id>/...                               reasons for which nothing is deleted

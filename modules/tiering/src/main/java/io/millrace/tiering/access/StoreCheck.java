@@ -70,6 +70,7 @@ public final class StoreCheck {
     private int failures;
     private boolean isClosed;
     private boolean hasTriedAllRequests;
+    private String probeKey;
 
     /// When the last check began that has tried a write; any check if the store is read-only.
     private long probedNs;
@@ -95,6 +96,7 @@ public final class StoreCheck {
         this.loop = shard.loop();
         this.clock = context.clock();
         this.nodeId = context.nodeId();
+        this.probeKey = ObjectKeys.CHECKS + nodeId;
         this.image = shard::image;
         this.firstCheckNs = clock.monotonicNs();
         this.history = new CheckHistory(
@@ -187,9 +189,34 @@ public final class StoreCheck {
                     "the quorum of this cluster was recovered without this node. Let it reach the recovered nodes");
         confirmedNs = startedNs;
         if (!hasTriedAllRequests) return tryAllRequests();
-        return probedNs == startedNs
-                ? store.put(ObjectKeys.CHECKS + nodeId, ObjectBody.of(PROBE.getBytes(UTF_8)), loop)
-                : Task.done();
+        return probedNs == startedNs ? writeProbe() : Task.done();
+    }
+
+    /// Some versioned buckets limit the versions of a key. So a refusal counts only if a new key is refused too.
+    private Task<?> writeProbe() {
+        var body = ObjectBody.of(PROBE.getBytes(UTF_8));
+        return store.put(probeKey, body, loop).handle(result -> {
+            if (!result.hasFailed(Failure.Kind.REFUSED)) return Task.completed(result).map(_ -> true);
+            var newKey = laterProbePrefix() + clock.wallMs();
+            return store.put(newKey, body, loop).map(_ -> {
+                probeKey = newKey;
+                deleteProbesExcept(newKey);
+                return true;
+            });
+        });
+    }
+
+    private String laterProbePrefix() {
+        return ObjectKeys.CHECKS + nodeId + "-";
+    }
+
+    /// A failure does not matter: a key at its limit may refuse the delete marker too, and the next call tries again.
+    private void deleteProbesExcept(String kept) {
+        store.list(ObjectKeys.CHECKS, "", loop).onSuccess(page -> {
+            for (var entry : page.entries())
+                if (entry.key().startsWith(laterProbePrefix()) && !entry.key().equals(kept))
+                    store.delete(entry.key(), loop);
+        });
     }
 
     private static Task<?> belongsTo(String owner) {
@@ -249,13 +276,12 @@ public final class StoreCheck {
     }
 
     private Task<?> tryAllRequests() {
-        var key = ObjectKeys.CHECKS + nodeId;
         var bytes = PROBE.getBytes(UTF_8);
-        var read = store.put(key, ObjectBody.of(bytes), loop).then(_ -> store.get(key, 1, bytes.length - 2, loop));
+        var read = writeProbe().then(_ -> store.get(probeKey, 1, bytes.length - 2, loop));
         var listed = read.then(range -> range.equals(ByteBuffer.wrap(bytes, 1, bytes.length - 2))
                 ? store.list(ObjectKeys.CHECKS, "", loop)
                 : Task.<Listing>failed(Failure.Kind.INVALID, "it returns other bytes than were written"));
-        return listed.then(_ -> store.delete(key, loop)).onSuccess(_ -> {
+        return listed.then(_ -> store.delete(probeKey, loop)).onSuccess(_ -> {
             hasTriedAllRequests = true;
             isOwner = true;
         });

@@ -1,5 +1,6 @@
 package io.millrace.sim.cluster;
 
+import java.util.HashMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -55,6 +56,23 @@ class StoreAfterStartTest {
 
         assertEquals(List.of(), flush(cluster).problems());
         assertEquals(1, cluster.remote("orders").endOffset());
+    }
+
+    @Test
+    void uploadsGoOnInABucketThatLimitsTheVersionsOfAKey() {
+        var versions = new HashMap<String, Integer>();
+        var cluster = new TieredCluster(
+                100_000,
+                request -> request.method() == StoreRequest.Method.PUT && request.key().startsWith(ObjectKeys.CHECKS) && versions.merge(request.key(), 1, Integer::sum) > 3
+                        ? StoreFault.DENIED
+                        : StoreFault.NONE);
+        cluster.createTopic("orders");
+        cluster.runFor(60_000);
+        cluster.write("orders", 1);
+
+        assertEquals(List.of(), flush(cluster).problems());
+        assertEquals(1, cluster.remote("orders").endOffset());
+        assertTrue(versions.values().stream().anyMatch(count -> count > 3), "no key has reached the limit");
     }
 
     @Test
