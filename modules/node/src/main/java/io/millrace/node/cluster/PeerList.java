@@ -39,6 +39,10 @@ public record PeerList(List<HostPort> addresses, @Nullable HostPort self, List<H
     /// @param own      the addresses that other settings give this node for its peers
     /// @throws IllegalArgumentException when an item is neither `ID@HOST:PORT` nor `HOST:PORT`
     public static PeerList parse(UnaryOperator<String> settings, List<HostPort> own) {
+        return parse(settings, own, LoopbackName.SYSTEM);
+    }
+
+    static PeerList parse(UnaryOperator<String> settings, List<HostPort> own, LoopbackName names) {
         var id = settings.apply(ServerSettings.NODE_ID.name());
         if (id.isEmpty()) id = settings.apply(ServerSettings.BROKER_ID.name());
         var addresses = new LinkedHashSet<HostPort>();
@@ -64,6 +68,7 @@ public record PeerList(List<HostPort> addresses, @Nullable HostPort self, List<H
                 .filter(address -> isNameOf(address, own))
                 .findFirst()
                 .or(() -> withoutId.stream().filter(PeerList::isLocal).findFirst())
+                .or(() -> withoutId.stream().filter(address -> names.isIn(all, address, own)).findFirst())
                 .map(address -> new PeerList(all, address))
                 .orElseGet(() -> new PeerList(all, null, unresolved));
     }

@@ -32,6 +32,10 @@ public record PeerSetup(Map<String, String> texts, JoinOptions options) {
     ///
     /// @throws StartupException if a new node cannot form a cluster with the listed nodes
     public static PeerSetup of(Map<String, String> given, JoinOptions options) throws StartupException {
+        return of(given, options, LoopbackName.SYSTEM);
+    }
+
+    static PeerSetup of(Map<String, String> given, JoinOptions options, LoopbackName names) throws StartupException {
         UnaryOperator<String> settings = name -> given.getOrDefault(name, "");
         var setting = PeerList.setting(settings);
         var unchanged = new PeerSetup(given, options);
@@ -41,7 +45,7 @@ public record PeerSetup(Map<String, String> texts, JoinOptions options) {
         boolean isForming = !hasData && options.memberAddress().isEmpty() && !options.isNewCluster();
         PeerList peers;
         try {
-            peers = PeerList.parse(settings, ownAddresses(config));
+            peers = PeerList.parse(settings, ownAddresses(config), names);
         } catch (IllegalArgumentException e) {
             if (isForming) throw StartupException.usage(setting + ": " + e.getMessage(), e);
             LOG.warn("{} has no effect: {}", setting, e.getMessage());
@@ -54,9 +58,28 @@ public record PeerSetup(Map<String, String> texts, JoinOptions options) {
                     "%s: %s. For a cluster of its own, add --new-cluster".formatted(setting, PeerList.NEEDS_TOKEN));
         var texts = new HashMap<>(given);
         var self = peers.self();
-        if (self != null && (isForming || (hasData && mayMove(config, peers)))) listenAt(self, config, texts);
+        if (self != null && (isForming || (hasData && mayMove(config, peers)))) {
+            boolean isLoopbackName = names.isIn(peers.addresses(), self, ownAddresses(config));
+            listenAt(isLoopbackName ? reachableAddress(self, config, names) : self, config, texts);
+            if (isLoopbackName && isForming) refuseLoopbackName(NodeConfig.of(texts).clusterListener(), names);
+        }
         if (isForming && peers.hasOthers()) texts.putIfAbsent(ServerSettings.AWAIT_SECOND_NODE.name(), "true");
         return new PeerSetup(texts, options.withPeers(peers));
+    }
+
+    /// A node also connects to itself. So if it listens at one address, it advertises that address instead of a name
+    /// that leads elsewhere on its own machine.
+    private static HostPort reachableAddress(HostPort listed, NodeConfig config, LoopbackName names) {
+        var listener = controllerListener(config, ServerSettings.LISTENERS).orElse(config.clusterListener());
+        return names.isInNetwork(listener) ? new HostPort(listener.host(), listed.port()) : listed;
+    }
+
+    private static void refuseLoopbackName(HostPort listener, LoopbackName names) throws StartupException {
+        if (names.isNameOfLoopback(listener))
+            throw StartupException.of(("no other node could reach this node at %s, because that name is a loopback"
+                            + " address on this machine. Listen at the machine's address in the network, with"
+                            + " --cluster ADDRESS:%d, or give the name that address in /etc/hosts")
+                    .formatted(listener, listener.port()));
     }
 
     /// The file that comes with Kafka names its own node as `localhost:9093`, also after its listeners are

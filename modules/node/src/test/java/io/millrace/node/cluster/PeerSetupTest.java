@@ -1,5 +1,7 @@
 package io.millrace.node.cluster;
 
+import java.net.InetAddress;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -62,6 +64,34 @@ class PeerSetupTest {
         Files.writeString(dir.resolve("cluster.nodes"), "3 127.0.0.1:7002\n");
         assertEquals(
                 "127.0.0.1:7002", setup(VOTERS, LIST, JoinOptions.NONE).texts().get("cluster.listen"));
+    }
+
+    @Test
+    void aNodeWhoseOwnNameIsLoopbackFindsItselfAndListensInTheNetwork() throws Exception {
+        var setup = onDebian("listeners", "PLAINTEXT://198.51.100.1:9092");
+        assertEquals("node1:9093", String.valueOf(setup.options().peers().self()));
+        assertEquals("198.51.100.1:9093", setup.texts().get("cluster.listen"));
+        assertEquals("198.51.100.1:9093", setup.texts().get("cluster.advertise"));
+
+        var everywhere = onDebian("listeners", "PLAINTEXT://0.0.0.0:9092", "advertised.listeners", "PLAINTEXT://a:9092");
+        assertEquals("0.0.0.0:9093", everywhere.texts().get("cluster.listen"));
+        assertEquals("node1:9093", everywhere.texts().get("cluster.advertise"));
+    }
+
+    @Test
+    void aNewNodeDoesNotListenAtANameThatIsLoopbackOnlyOnItsMachine() {
+        var refusal = assertThrows(StartupException.class, () -> onDebian("node.id", "1"));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("/etc/hosts"), refusal.getMessage());
+        assertThrows(StartupException.class, () -> onDebian("cluster.listen", "node1:9093"));
+    }
+
+    private PeerSetup onDebian(String... settings) throws StartupException {
+        var texts = new HashMap<>(Map.of(VOTERS, "1@node1:9093,2@198.51.100.2:9093", "log.dirs", dir.toString()));
+        texts.put("insecure.ok", "true");
+        for (int i = 0; i < settings.length; i += 2) texts.put(settings[i], settings[i + 1]);
+        var names = new LoopbackName(address ->
+                Optional.of(InetAddress.ofLiteral(address.host().equals("node1") ? "127.0.1.1" : address.host())));
+        return PeerSetup.of(texts, TOKEN, names);
     }
 
     private PeerSetup setup(String setting, String list, JoinOptions options) throws StartupException {
