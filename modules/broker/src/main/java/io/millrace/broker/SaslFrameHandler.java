@@ -1,9 +1,9 @@
 package io.millrace.broker;
 
-import io.millrace.model.system.SetupQueue;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.system.SetupQueue;
 import io.millrace.net.Connection;
 import io.millrace.net.Frame;
 import io.millrace.net.FrameHandler;

@@ -1,9 +1,9 @@
 package io.millrace.net;
 
-import io.millrace.model.system.SetupQueue;
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.system.Interruptions;
+import io.millrace.model.system.SetupQueue;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.Executor;

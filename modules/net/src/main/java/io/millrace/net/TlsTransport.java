@@ -1,7 +1,7 @@
 package io.millrace.net;
 
-import io.millrace.model.system.SetupQueue;
 import io.millrace.model.system.ClientSocket;
+import io.millrace.model.system.SetupQueue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /// the socket did not accept. An idle connection keeps none of these.
 ///
 /// The handshake is part of reading: [#read] returns 0 until it is complete. Its key operations run on other
-/// threads ([SetupQueue]), and meanwhile the connection is not read. A second handshake on a connection (renegotiation, which
+/// threads ([SetupQueue]), and meanwhile the connection is not read. A second handshake on a connection (renegotiation,
+/// which
 /// only TLS 1.2 has) is refused.
 final class TlsTransport implements Transport {
 

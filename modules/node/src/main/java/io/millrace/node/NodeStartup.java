@@ -1,6 +1,5 @@
 package io.millrace.node;
 
-import java.util.concurrent.Executors;
 import io.millrace.broker.UserRequestHandler;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.config.ConfigValues;
@@ -96,6 +95,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -449,10 +449,12 @@ final class NodeStartup {
         replaceTokens(local, member, tlsListeners);
         var rates = new ConnectionRates(NodeConfig.maxConnectionRate(config.values()));
         AddressQuotas.apply(quorum, member.configs()::serverValues, rates, loops.control());
-        var passwordThreads = resources.push(Executors.newCachedThreadPool(Thread.ofPlatform().name("passwords-", 0).factory()));
+        var passwordThreads = resources.push(Executors.newCachedThreadPool(
+                Thread.ofPlatform().name("passwords-", 0).factory()));
         var passwordKey = new byte[32];
         new SecureRandom().nextBytes(passwordKey);
-        var passwordChecks = new PasswordChecks(KafkaListeners.passwordQueue(passwordThreads, config.loopCount(), clock), passwordKey);
+        var passwordChecks = new PasswordChecks(
+                KafkaListeners.passwordQueue(passwordThreads, config.loopCount(), clock), passwordKey);
         Supplier<ConfigValues> currentValues = OperatorPassword.follow(
                 () -> member.configs().serverValues(quorum.image()),
                 local.joinOptions().key(),

@@ -46,6 +46,7 @@ public final class RequestContext {
     /// The errors in the response. Guarded by this object: other loops report errors too.
     private @Nullable Set<Errors> errors;
 
+    private @Nullable String errorMessage;
     private Access access = Access.UNLIMITED;
     private boolean isFrameTaken;
     private boolean expectsNoResponse;
@@ -182,6 +183,17 @@ public final class RequestContext {
             errors.add(code);
         }
         return code;
+    }
+
+    /// Explains the error of a response that has no field for a message; `millrace why` shows it. On the request's
+    /// loop.
+    public void setErrorMessage(@Nullable String message) {
+        errorMessage = message;
+    }
+
+    /// See [#setErrorMessage]; null if there is none.
+    public @Nullable String errorMessage() {
+        return errorMessage;
     }
 
     /// The errors that the response contains, for the audit log.

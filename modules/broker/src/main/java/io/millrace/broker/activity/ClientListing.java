@@ -136,8 +136,10 @@ public final class ClientListing {
                             || client.identity()
                                     .principal()
                                     .equals(context.principal().toString()));
+            boolean isOfKnownGroup = !group.isEmpty() && error.kind().topic().isEmpty();
             boolean isDenied = isDenied(context.image(), client.identity(), kind);
-            errors.add(new ClientError(kind, mayRead ? error.message() : "", error.count(), error.ageMs(), isDenied));
+            errors.add(new ClientError(
+                    kind, mayRead || isOfKnownGroup ? error.message() : "", error.count(), error.ageMs(), isDenied));
         }
         return new ClientReport(
                 client.identity(), client.presence(), client.rates(), names, errors, client.throttling());

@@ -6,11 +6,14 @@ import io.millrace.request.RequestContext;
 import io.millrace.request.activity.ClientActivity;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -96,8 +99,20 @@ public final class RecordedRequest {
             // every member of a classic group gets the first when it joins; tools try each type of group in turn
             boolean isRoutine =
                     code == Errors.MEMBER_ID_REQUIRED || (code == Errors.GROUP_ID_NOT_FOUND && group.isEmpty());
-            if (!isRoutine) client.onError(new ClientError.Kind(context.api(), code, "", group), null, nowNs);
+            if (!isRoutine)
+                client.onError(new ClientError.Kind(context.api(), code, "", group), limitOf(response, code), nowNs);
         }
+    }
+
+    /// Which limit a group has reached; null for other errors.
+    private @Nullable String limitOf(ApiMessage response, Errors code) {
+        if (code != Errors.GROUP_MAX_SIZE_REACHED) return null;
+        return switch (response) {
+            case ConsumerGroupHeartbeatResponseData heartbeat -> heartbeat.errorMessage();
+            case ShareGroupHeartbeatResponseData heartbeat -> heartbeat.errorMessage();
+            case StreamsGroupHeartbeatResponseData heartbeat -> heartbeat.errorMessage();
+            default -> context.errorMessage();
+        };
     }
 
     private void onTopicError(Uuid id, @Nullable String name, short code, @Nullable String message) {

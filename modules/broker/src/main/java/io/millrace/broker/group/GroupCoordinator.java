@@ -72,6 +72,7 @@ public final class GroupCoordinator
     private final PerShard<BrokerClients> clients;
     private final ConsumerRetention consumerRetention;
     private final GroupHistory history;
+    private final GroupLimitLog limitLog;
     private final SplitWaitHistory waitHistory;
     private final FetchPauses fetchPauses;
     private final PerShard<PausingBrokers> pausingBrokers;
@@ -83,6 +84,7 @@ public final class GroupCoordinator
         this.clients = BrokerClients.perShard(context, shards, "group lag");
         var fileTasks = FileTaskRunner.of(context);
         this.history = new GroupHistory(context.clock());
+        this.limitLog = new GroupLimitLog(context.clock());
         this.waitHistory = new SplitWaitHistory(context.clock(), context.metrics());
         this.fetchPauses = new FetchPauses(shards, clients::of, context.clock());
         this.pausingBrokers = new PerShard<>(
@@ -176,7 +178,7 @@ public final class GroupCoordinator
 
     @Override
     public Promise<GroupResponse> submit(Shard caller, String group, LongFunction<GroupCommand> command) {
-        return coordinators.submit(caller, group, command);
+        return coordinators.submit(caller, group, command).map(response -> limitLog.onResponse(group, response));
     }
 
     @Override
@@ -302,6 +304,11 @@ public final class GroupCoordinator
         @Override
         public GroupRecord withTime(GroupRecord record, LongUnaryOperator convert) {
             return GroupRecordTimes.convert(record, convert);
+        }
+
+        @Override
+        public boolean areIndependent(GroupRecord first, GroupRecord second) {
+            return !first.group().equals(second.group());
         }
 
         @Override

@@ -165,6 +165,8 @@ final class ClientCauses {
             case MESSAGE_TOO_LARGE -> "Send smaller records, or raise the limit:";
             case INVALID_TIMESTAMP ->
                 "Check the clocks of the nodes, and then the timestamps of the client. This shows all its errors:";
+            case GROUP_MAX_SIZE_REACHED ->
+                "Raise that limit or make the group smaller, and then restart the refused members. This shows their errors:";
             default -> "Correct the client. This shows all its errors:";
         };
         var command = isTooLarge

@@ -30,6 +30,7 @@ import io.millrace.coordinator.group.state.RecordSizeLimits;
 import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
 import io.millrace.coordinator.group.state.TargetAssignmentRules;
 import io.millrace.coordinator.group.state.TimerKeys;
+import io.millrace.model.ByteSizeText;
 import io.millrace.model.statemachine.Decision;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -51,7 +52,11 @@ final class ClassicProtocolAdapter {
             return JoinGroupRules.refused(join, Errors.INCONSISTENT_GROUP_PROTOCOL, memberRef.memberId());
         }
         if (!isKnown && update.size() >= context.consumers().maxMembers()) {
-            return JoinGroupRules.refused(join, Errors.GROUP_MAX_SIZE_REACHED, "");
+            return Decision.reply(
+                    join.token(),
+                    GroupResponse.JoinRefused.atLimit(
+                            "the group has reached the limit of %d members (setting group.consumer.max.size)"
+                                    .formatted(context.consumers().maxMembers())));
         }
         boolean hasMemberId = !memberRef.memberId().isEmpty();
         if (!hasMemberId && memberRef.instanceId() == null && join.details().requireKnownMemberId()) {
@@ -64,7 +69,10 @@ final class ClassicProtocolAdapter {
             }
         }
         if (!RecordSizeLimits.fits(join.options(), context.config())) {
-            return JoinGroupRules.refused(join, Errors.GROUP_MAX_SIZE_REACHED, "");
+            return Decision.reply(
+                    join.token(),
+                    GroupResponse.JoinRefused.atLimit("the subscription of a member takes more than the limit of "
+                            + ByteSizeText.format(context.config().sizes().maxStoredBytes())));
         }
         var subscription = ConsumerProtocolCodec.parseSubscription(
                 join.options().protocols().getFirst().metadata());

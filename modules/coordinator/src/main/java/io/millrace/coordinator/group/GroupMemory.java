@@ -10,18 +10,23 @@ import io.millrace.coordinator.group.state.GroupCommand.CommitOffsets;
 import io.millrace.coordinator.group.state.GroupCommand.ConsumerGroupHeartbeat;
 import io.millrace.coordinator.group.state.GroupCommand.Join;
 import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
+import io.millrace.coordinator.group.state.GroupCommand.Sync;
 import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.RecordSizeLimits;
 import io.millrace.coordinator.group.state.ShareGroup;
 import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
 import io.millrace.coordinator.group.state.ShareGroupCommand.ShareGroupHeartbeat;
+import io.millrace.coordinator.group.state.ShareGroupMember;
 import io.millrace.coordinator.group.state.StreamsGroup;
 import io.millrace.coordinator.group.state.StreamsGroupCommand.StreamsHeartbeat;
 import io.millrace.model.metrics.ClientState;
 import io.millrace.model.metrics.SharedHeap;
 import io.millrace.model.statemachine.Decision;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +42,12 @@ public final class GroupMemory {
 
     /// Existing metadata of an offset may always grow to this length.
     private static final int SHORT_METADATA_CHARS = 64;
+
+    /// The members of a group may always grow to this size, so that a full coordinator still rebalances it.
+    private static final long SMALL_GROUP_BYTES = 1 << 20;
+
+    /// Larger groups may exceed the budget by a quarter: the last members that it admits need assignments.
+    private static final int GROWTH_RESERVE_DIVISOR = 4;
 
     private static final Refused NO_GROUPS = new Refused(
             Errors.POLICY_VIOLATION,
@@ -62,6 +73,8 @@ public final class GroupMemory {
     /// The refusal of a command that needs more memory than there is; else null.
     @Nullable
     Decision<GroupCommand, GroupRecord, GroupResponse> refusal(GroupCommand command, Map<String, Group> groups) {
+        var growthRefusal = growthRefusal(command, groups);
+        if (growthRefusal != null) return growthRefusal;
         if (groupsPercent() < 100 && membersPercent() < 100) return null;
         return switch (command) {
             case CommitOffsets commit
@@ -80,6 +93,63 @@ public final class GroupMemory {
             when join.isJoining() -> joinRefusal(join.token(), groups.get(join.group()), join.memberRef());
             default -> null;
         };
+    }
+
+    /// Members that are known already can send larger subscriptions, and their leader assignments of any size.
+    private @Nullable Decision<GroupCommand, GroupRecord, GroupResponse> growthRefusal(
+            GroupCommand command, Map<String, Group> groups) {
+        return switch (command) {
+            case Join join
+            when !mayGrow(groups.get(join.group()), group -> addedBytes(group, join)) ->
+                Decision.reply(join.token(), NO_MEMBERS);
+            case Sync sync
+            when !mayGrow(groups.get(sync.group()), group -> addedBytes(group, sync)) ->
+                Decision.reply(sync.token(), NO_MEMBERS);
+            case ConsumerGroupHeartbeat beat
+            when !mayGrow(
+                    groups.get(beat.group()),
+                    group -> addedBytes(
+                            group,
+                            beat.memberRef().memberId(),
+                            beat.memberUpdate().topics())) -> Decision.reply(beat.token(), NO_MEMBERS);
+            case ShareGroupHeartbeat beat
+            when !mayGrow(groups.get(beat.group()), group -> addedBytes(group, beat.memberId(), beat.topics())) ->
+                Decision.reply(beat.token(), NO_MEMBERS);
+            default -> null;
+        };
+    }
+
+    private boolean mayGrow(@Nullable Group group, ToLongFunction<Group> addedBytes) {
+        long added = group == null ? 0 : addedBytes.applyAsLong(group);
+        if (group == null || added <= 0 || group.memberHeapBytes() + added <= SMALL_GROUP_BYTES) return true;
+        long budgetBytes = maxGroupBytes + maxMemberBytes;
+        return groupBytes + memberBytes + added <= budgetBytes + budgetBytes / GROWTH_RESERVE_DIVISOR;
+    }
+
+    private static long addedBytes(Group group, Join join) {
+        if (!(group instanceof ClassicGroup classic)) return 0;
+        var instanceId = join.memberRef().instanceId();
+        var id = instanceId == null ? join.memberRef().memberId() : classic.staticMemberId(instanceId);
+        var member = id == null ? null : classic.member(id);
+        return RecordSizeLimits.bytes(join.options()) - (member == null ? 0 : RecordSizeLimits.bytes(member.options()));
+    }
+
+    private static long addedBytes(Group group, Sync sync) {
+        if (!(group instanceof ClassicGroup classic)) return 0;
+        long bytes = -classic.assignmentBytes();
+        for (var assignment : sync.assignments().values()) bytes += assignment.sizeBytes();
+        return bytes;
+    }
+
+    /// @param topics null if they have not changed
+    private static long addedBytes(Group group, String memberId, @Nullable Set<String> topics) {
+        if (topics == null) return 0;
+        Set<String> before = Set.of();
+        if (group instanceof ConsumerGroup consumers
+                && consumers.member(memberId) instanceof ConsumerGroupMember member) before = member.topics();
+        if (group instanceof ShareGroup shares && shares.member(memberId) instanceof ShareGroupMember member)
+            before = member.topics();
+        return RecordSizeLimits.bytes(topics) - RecordSizeLimits.bytes(before);
     }
 
     /// Runs `change`, which may create, change or delete the group `id`, and counts the difference.

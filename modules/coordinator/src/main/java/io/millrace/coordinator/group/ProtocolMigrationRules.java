@@ -197,7 +197,7 @@ final class ProtocolMigrationRules {
                 && context.consumers().migration().mayDowngrade()
                 && size <= context.config().sizes().maxMembers()
                 && RecordSizeLimits.bytes(toRecord(update))
-                        <= context.config().sizes().maxStoredBytes();
+                        <= context.config().sizes().maxClassicRecordBytes();
     }
 
     /// Downgrades to a classic group, and starts a rebalance.

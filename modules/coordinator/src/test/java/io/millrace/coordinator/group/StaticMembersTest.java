@@ -7,11 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.coordinator.group.state.AssignmentProtocol;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.JoinRefused;
 import io.millrace.coordinator.group.state.GroupResponse.Joined;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.GroupResponse.Synced;
+import io.millrace.coordinator.group.state.OpaqueBytes;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
@@ -35,6 +41,31 @@ class StaticMembersTest {
         var assignments = Map.of(east, bytes("sunrise"), west, bytes("sunset"));
         shard.send(GroupStateMachineHost.sync(memberRef(west, "west"), 1));
         shard.call(Synced.class, GroupStateMachineHost.sync(memberRef(east, "east"), 1, assignments));
+    }
+
+    @Test
+    void aRestartWithOtherTopicsCausesARebalanceAndNoOtherRestartDoes() {
+        var host = new GroupStateMachineHost();
+        long first = host.send(host.join(memberRef("", "east"), subscription(1, "orders", "refunds")));
+        host.advance(0);
+        var id = host.response(Joined.class, first).memberId();
+        host.call(Synced.class, GroupStateMachineHost.sync(memberRef(id, "east"), 1));
+
+        for (var coordinator : List.of(host.successor(GroupCoordinatorConfig.defaults()), host)) {
+            var same = coordinator.join(memberRef("", "east"), subscription(2, "refunds", "orders"));
+            assertEquals(1, coordinator.call(Joined.class, same).generation());
+            var more = coordinator.join(memberRef("", "east"), subscription(2, "refunds", "orders", "returns"));
+            assertEquals(2, coordinator.call(Joined.class, more).generation());
+        }
+    }
+
+    private static GroupCommand.JoinOptions subscription(int userData, String... topics) {
+        var bytes = ByteBuffer.allocate(100).putShort((short) 0).putInt(topics.length);
+        for (var topic : topics) bytes.putShort((short) topic.length()).put(topic.getBytes(StandardCharsets.UTF_8));
+        var metadata =
+                OpaqueBytes.of(bytes.putInt(Integer.BYTES).putInt(userData).array());
+        var protocols = List.of(new AssignmentProtocol("range", metadata), new AssignmentProtocol("other", metadata));
+        return new GroupCommand.JoinOptions(10_000, 30_000, "consumer", protocols);
     }
 
     @Test

@@ -96,7 +96,8 @@ class SetupQueueTest {
     }
 
     private void add(String name, boolean hasGone) {
-        queue.execute(new SetupQueue.FirstStep(() -> events.add(name), () -> hasGone, () -> events.add(name + " dropped")));
+        queue.execute(
+                new SetupQueue.FirstStep(() -> events.add(name), () -> hasGone, () -> events.add(name + " dropped")));
     }
 
     private void runThread() {

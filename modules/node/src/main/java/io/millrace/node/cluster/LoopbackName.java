@@ -40,6 +40,8 @@ record LoopbackName(Function<HostPort, Optional<InetAddress>> resolver) {
 
     private boolean leadsToLoopback(HostPort address) {
         return !address.isWildcard()
-                && resolver.apply(address).filter(InetAddress::isLoopbackAddress).isPresent();
+                && resolver.apply(address)
+                        .filter(InetAddress::isLoopbackAddress)
+                        .isPresent();
     }
 }

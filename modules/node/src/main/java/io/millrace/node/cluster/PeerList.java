@@ -68,7 +68,9 @@ public record PeerList(List<HostPort> addresses, @Nullable HostPort self, List<H
                 .filter(address -> isNameOf(address, own))
                 .findFirst()
                 .or(() -> withoutId.stream().filter(PeerList::isLocal).findFirst())
-                .or(() -> withoutId.stream().filter(address -> names.isIn(all, address, own)).findFirst())
+                .or(() -> withoutId.stream()
+                        .filter(address -> names.isIn(all, address, own))
+                        .findFirst())
                 .map(address -> new PeerList(all, address))
                 .orElseGet(() -> new PeerList(all, null, unresolved));
     }

@@ -61,7 +61,8 @@ public record PeerSetup(Map<String, String> texts, JoinOptions options) {
         if (self != null && (isForming || (hasData && mayMove(config, peers)))) {
             boolean isLoopbackName = names.isIn(peers.addresses(), self, ownAddresses(config));
             listenAt(isLoopbackName ? reachableAddress(self, config, names) : self, config, texts);
-            if (isLoopbackName && isForming) refuseLoopbackName(NodeConfig.of(texts).clusterListener(), names);
+            if (isLoopbackName && isForming)
+                refuseLoopbackName(NodeConfig.of(texts).clusterListener(), names);
         }
         if (isForming && peers.hasOthers()) texts.putIfAbsent(ServerSettings.AWAIT_SECOND_NODE.name(), "true");
         return new PeerSetup(texts, options.withPeers(peers));

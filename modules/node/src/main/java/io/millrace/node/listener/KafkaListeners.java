@@ -1,6 +1,5 @@
 package io.millrace.node.listener;
 
-import io.millrace.model.system.SetupQueue;
 import io.millrace.broker.CertificateFrameHandler;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.HostPort;
@@ -8,6 +7,7 @@ import io.millrace.config.ListenerSpec;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.model.Clock;
 import io.millrace.model.system.Errno;
+import io.millrace.model.system.SetupQueue;
 import io.millrace.net.ConnectionRates;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.net.FrameHandler;
@@ -29,12 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -259,7 +259,9 @@ public record NodeConfig(
                         values.get(CoordinatorSettings.GROUP_MAX_SIZE),
                         values.get(CoordinatorSettings.OFFSET_METADATA_MAX_BYTES),
                         defaults.sizes().maxStoredBytes(),
-                        defaults.sizes().maxGroups()),
+                        defaults.sizes().maxGroups(),
+                        GroupCoordinatorConfig.Sizes.classicBytesFor(
+                                Runtime.getRuntime().maxMemory())),
                 new GroupCoordinatorConfig.Retention(
                         Duration.ofMinutes(values.get(CoordinatorSettings.OFFSETS_RETENTION_MINUTES))
                                 .toMillis(),

@@ -1,14 +1,14 @@
 package io.millrace.node.cluster;
 
-import java.net.InetAddress;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.HostPort;
 import io.millrace.node.startup.StartupException;
 import io.millrace.rpc.ClusterKey;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -73,7 +73,8 @@ class PeerSetupTest {
         assertEquals("198.51.100.1:9093", setup.texts().get("cluster.listen"));
         assertEquals("198.51.100.1:9093", setup.texts().get("cluster.advertise"));
 
-        var everywhere = onDebian("listeners", "PLAINTEXT://0.0.0.0:9092", "advertised.listeners", "PLAINTEXT://a:9092");
+        var everywhere =
+                onDebian("listeners", "PLAINTEXT://0.0.0.0:9092", "advertised.listeners", "PLAINTEXT://a:9092");
         assertEquals("0.0.0.0:9093", everywhere.texts().get("cluster.listen"));
         assertEquals("node1:9093", everywhere.texts().get("cluster.advertise"));
     }

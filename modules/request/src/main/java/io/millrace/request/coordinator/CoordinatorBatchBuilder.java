@@ -23,9 +23,11 @@ final class CoordinatorBatchBuilder<R> {
     /// A batch contains several decisions only up to this size.
     private static final int MAX_SHARED_BATCH_BYTES = 1 << 20;
 
-    /// A decision that is larger than this is split. Only decisions about very many groups are, and those are
-    /// independent of each other.
+    /// A decision that is larger than this is split between records that are independent of each other.
     private static final int MAX_BATCH_BYTES = 8 << 20;
+
+    /// A decision that is larger than this is split anywhere, because a batch must fit into a frame between nodes.
+    private static final int MAX_ATOMIC_BYTES = 96 << 20;
 
     private final CoordinatorKind<?, ?, R, ?> kind;
     private final long timestampMs;
@@ -62,8 +64,13 @@ final class CoordinatorBatchBuilder<R> {
                 && batchBytes + size <= MAX_SHARED_BATCH_BYTES
                 && Objects.equals(batchProducer, producer);
         if (!isShared) startBatch(producer);
-        for (var record : records) {
-            if (batchBytes > 0 && batchBytes + sizeBytes(record) > MAX_BATCH_BYTES) startBatch(producer);
+        R previous = decision.getFirst();
+        var remaining = records.iterator();
+        for (var next : decision) {
+            var record = remaining.next();
+            int maxBytes = kind.areIndependent(previous, next) ? MAX_BATCH_BYTES : MAX_ATOMIC_BYTES;
+            previous = next;
+            if (batchBytes > 0 && batchBytes + sizeBytes(record) > maxBytes) startBatch(producer);
             batches.getLast().add(record);
             batchBytes += sizeBytes(record);
         }

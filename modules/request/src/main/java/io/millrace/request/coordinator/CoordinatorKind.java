@@ -63,6 +63,11 @@ public interface CoordinatorKind<M extends StateMachine<C, R, A>, C, R, A> {
         return record;
     }
 
+    /// Whether a new leader may find the first of two consecutive records of a decision without the second.
+    default boolean areIndependent(R first, R second) {
+        return true;
+    }
+
     /// The producer in whose transaction a durable record is written; null for records outside transactions.
     default @Nullable ProducerIdAndEpoch producer(R record) {
         return null;

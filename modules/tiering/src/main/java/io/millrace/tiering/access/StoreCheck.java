@@ -196,7 +196,8 @@ public final class StoreCheck {
     private Task<?> writeProbe() {
         var body = ObjectBody.of(PROBE.getBytes(UTF_8));
         return store.put(probeKey, body, loop).handle(result -> {
-            if (!result.hasFailed(Failure.Kind.REFUSED)) return Task.completed(result).map(_ -> true);
+            if (!result.hasFailed(Failure.Kind.REFUSED))
+                return Task.completed(result).map(_ -> true);
             var newKey = laterProbePrefix() + clock.wallMs();
             return store.put(newKey, body, loop).map(_ -> {
                 probeKey = newKey;

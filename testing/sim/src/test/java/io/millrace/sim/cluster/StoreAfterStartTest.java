@@ -1,6 +1,5 @@
 package io.millrace.sim.cluster;
 
-import java.util.HashMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -38,6 +37,7 @@ import io.millrace.tiering.lead.ShardTiering;
 import io.millrace.tiering.report.StorageQueries;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -63,7 +63,9 @@ class StoreAfterStartTest {
         var versions = new HashMap<String, Integer>();
         var cluster = new TieredCluster(
                 100_000,
-                request -> request.method() == StoreRequest.Method.PUT && request.key().startsWith(ObjectKeys.CHECKS) && versions.merge(request.key(), 1, Integer::sum) > 3
+                request -> request.method() == StoreRequest.Method.PUT
+                                && request.key().startsWith(ObjectKeys.CHECKS)
+                                && versions.merge(request.key(), 1, Integer::sum) > 3
                         ? StoreFault.DENIED
                         : StoreFault.NONE);
         cluster.createTopic("orders");

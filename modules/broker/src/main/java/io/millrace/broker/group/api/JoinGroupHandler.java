@@ -79,7 +79,10 @@ public final class JoinGroupHandler implements ApiHandler<JoinGroupRequestData, 
             RequestContext context, GroupResponse result, JoinGroupRequestData request) {
         return switch (result) {
             case Joined joined -> joined(joined);
-            case JoinRefused refused -> refused(context, refused.code(), refused.memberId());
+            case JoinRefused refused -> {
+                context.setErrorMessage(refused.reason());
+                yield refused(context, refused.code(), refused.memberId());
+            }
             case Refused refused -> refused(context, refused.code(), request.memberId());
             default -> throw GroupErrorMapping.unexpectedResponse(result);
         };

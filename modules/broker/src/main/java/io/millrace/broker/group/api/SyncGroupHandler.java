@@ -55,7 +55,10 @@ public final class SyncGroupHandler implements ApiHandler<SyncGroupRequestData, 
                         .setProtocolType(synced.protocolType())
                         .setProtocolName(synced.protocol())
                         .setAssignment(synced.assignment().bytes());
-            case Refused refused -> refused(context, refused.code());
+            case Refused refused -> {
+                context.setErrorMessage(refused.reason());
+                yield refused(context, refused.code());
+            }
             default -> throw GroupErrorMapping.unexpectedResponse(result);
         };
     }

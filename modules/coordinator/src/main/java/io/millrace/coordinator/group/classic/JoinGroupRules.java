@@ -13,18 +13,18 @@ import io.millrace.coordinator.group.state.GroupResponse.JoinRefused;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.OpaqueBytes;
 import io.millrace.coordinator.group.state.RecordSizeLimits;
+import io.millrace.coordinator.group.state.SubscriptionParser;
 import io.millrace.model.statemachine.Decision;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// Decides JoinGroup requests in classic groups: of new members, of existing ones that rejoin, and of static ones
 /// that replace their previous instance.
 public final class JoinGroupRules {
-
-    /// Limit of all members' metadata for all protocols, in multiples of `maxStoredBytes`; only the metadata for
-    /// one protocol is stored.
-    private static final int MAX_PROTOCOL_BYTES_FACTOR = 4;
 
     /// Limit of the client id, or instance id, at the beginning of a member id.
     private static final int MAX_ID_PREFIX_CHARS = 255;
@@ -44,7 +44,8 @@ public final class JoinGroupRules {
         if (!exists && !memberId.isEmpty()) return refused(join, Errors.UNKNOWN_MEMBER_ID, memberId);
 
         var rules = new JoinGroupRules(new ClassicGroupUpdate(group, nowMs, config), join);
-        if (!rules.isWithinLimits()) return rules.refuseForSize();
+        var exceededLimit = rules.exceededLimit();
+        if (exceededLimit != null) return rules.refuseForSize(exceededLimit);
         if (!group.supportsProtocols(join.options()))
             return refused(join, Errors.INCONSISTENT_GROUP_PROTOCOL, memberId);
         if (!exists) rules.createGroup();
@@ -68,14 +69,27 @@ public final class JoinGroupRules {
         return Decision.reply(join.token(), new JoinRefused(code, memberId));
     }
 
-    /// Checks the limits of the group. During a rebalance only members that have rejoined count: if the limit was
-    /// lowered, the last ones to rejoin are refused.
-    private boolean isWithinLimits() {
+    /// The limit that the group would exceed with this member; null if there is none.
+    private @Nullable String exceededLimit() {
+        var sizes = update.config().sizes();
+        var instanceId = join.memberRef().instanceId();
+        var existing =
+                instanceId == null ? update.member(join.memberRef().memberId()) : update.staticMember(instanceId);
+        long addedBytes = RecordSizeLimits.bytes(join.options())
+                - (existing == null ? 0 : RecordSizeLimits.bytes(existing.options()));
+        if (update.group().protocolBytes() + addedBytes > sizes.maxClassicBytes())
+            return RecordSizeLimits.classicGroupTooLarge("subscriptions", sizes.maxClassicBytes());
+        return hasRoomFor(existing)
+                ? null
+                : "the group has reached the limit of %d members (setting group.max.size)"
+                        .formatted(sizes.maxMembers());
+    }
+
+    /// During a rebalance only members that have rejoined count: if the limit was lowered, the last ones to rejoin are
+    /// refused.
+    private boolean hasRoomFor(@Nullable ClassicGroupMember existing) {
         var group = update.group();
         var sizes = update.config().sizes();
-        var existing = group.member(join.memberRef().memberId());
-        long bytes = group.protocolBytes() + bytes(join.options()) - (existing == null ? 0 : bytes(existing.options()));
-        if (bytes > (long) MAX_PROTOCOL_BYTES_FACTOR * sizes.maxStoredBytes()) return false;
         return switch (group.state()) {
             case ClassicGroupState.Empty _ -> !join.memberRef().memberId().isEmpty() || mayIssueMemberId();
             case ClassicGroupState.PreparingRebalance _ -> {
@@ -95,20 +109,14 @@ public final class JoinGroupRules {
                 || pendingIds.size() < update.config().sizes().maxMembers();
     }
 
-    private Decision<GroupCommand, GroupRecord, GroupResponse> refuseForSize() {
+    private Decision<GroupCommand, GroupRecord, GroupResponse> refuseForSize(String reason) {
         var existing = update.member(join.memberRef().memberId());
         if (existing != null && update.metadata().state() instanceof ClassicGroupState.PreparingRebalance) {
             update.remove(existing, Errors.UNKNOWN_MEMBER_ID);
             RebalanceRules.completeIfAllJoined(update);
         }
-        update.reply(join.token(), new JoinRefused(Errors.GROUP_MAX_SIZE_REACHED, ""));
+        update.reply(join.token(), JoinRefused.atLimit(reason));
         return update.decision();
-    }
-
-    private static long bytes(GroupCommand.JoinOptions options) {
-        long bytes = 0;
-        for (var protocol : options.protocols()) bytes += protocol.metadata().sizeBytes();
-        return bytes;
     }
 
     /// Creates the group durably when the first member asks to join, so that the next coordinator knows it.
@@ -212,8 +220,8 @@ public final class JoinGroupRules {
         update.put(member.withPendingJoin(join.token()));
     }
 
-    /// A static member restarted. If the group is stable and the restart does not change its protocol, the new
-    /// instance takes over the member's assignment without a rebalance.
+    /// A static member restarted. If the group is stable and the restart changes neither its protocol nor the member's
+    /// topics, the new instance takes over the member's assignment without a rebalance.
     private void replaceStaticMember(ClassicGroupMember previous, String newId) {
         var formerLeader = RebalanceRules.leaderId(update.metadata());
         boolean isSyncExpected = previous.pendingRequests().isSyncExpected();
@@ -221,24 +229,33 @@ public final class JoinGroupRules {
                 new PendingRequests(PendingRequests.NO_TOKEN, PendingRequests.NO_TOKEN, false, isSyncExpected);
         var replacement = previous.withId(newId).with(join.options()).with(pendingRequests);
         boolean isStable = update.metadata().state() instanceof ClassicGroupState.Stable;
-        if (isStable
-                && RecordSizeLimits.bytes(update.toRecord()) + bytes(join.options())
-                        > update.config().sizes().maxStoredBytes()) {
-            update.reply(join.token(), new JoinRefused(Errors.UNKNOWN_SERVER_ERROR, ""));
-            return;
-        }
         update.replace(previous, replacement);
         update.startSession(replacement);
+        boolean hasOtherTopics = isStable && !Objects.equals(topicsOf(previous), topicsOf(replacement));
         if (isStable
+                && !hasOtherTopics
                 && RebalanceRules.selectProtocol(update.members())
                         .equals(update.metadata().protocol())) {
-            update.persist(update.toRecord());
-            update.reply(join.token(), joinedWithoutRebalance(replacement, formerLeader));
-            return;
+            var stored = update.toRecord();
+            if (RecordSizeLimits.bytes(stored) <= update.config().sizes().maxClassicRecordBytes()) {
+                update.persist(stored);
+                update.reply(join.token(), joinedWithoutRebalance(replacement, formerLeader));
+                return;
+            }
         }
         awaitJoin(replacement);
         RebalanceRules.prepareOrComplete(
-                update, "static member " + previous.instanceId() + " restarted" + clientReason());
+                update,
+                "static member " + previous.instanceId() + " restarted" + (hasOtherTopics ? " with other topics" : "")
+                        + clientReason());
+    }
+
+    /// Null if they are unknown. The rest of a subscription, such as the owned partitions, differs after every restart.
+    private @Nullable Set<String> topicsOf(ClassicGroupMember member) {
+        var metadata = update.metadata();
+        return metadata.isConsumerProtocol()
+                ? SubscriptionParser.parseTopics(List.of(member.metadata(metadata.protocol())))
+                : null;
     }
 
     private GroupResponse joinedWithoutRebalance(ClassicGroupMember member, String formerLeader) {

@@ -40,7 +40,7 @@ public final class RebalanceRules {
     public static void prepare(ClassicGroupUpdate update, String reason) {
         var before = update.metadata().state();
         if (before instanceof ClassicGroupState.CompletingRebalance)
-            discardAssignments(update, Errors.REBALANCE_IN_PROGRESS);
+            discardAssignments(update, new Refused(Errors.REBALANCE_IN_PROGRESS));
         for (var member : update.members()) {
             if (member.pendingRequests().isSyncExpected()) update.put(member.withoutExpectedSync());
         }
@@ -193,11 +193,11 @@ public final class RebalanceRules {
                 .toList();
     }
 
-    /// Discards all assignments. Pending syncs fail with `code`.
-    static void discardAssignments(ClassicGroupUpdate update, Errors code) {
+    /// Discards all assignments. Pending syncs get `refusal`.
+    static void discardAssignments(ClassicGroupUpdate update, Refused refusal) {
         for (var member : update.members()) {
             if (member.isSyncing()) {
-                update.reply(member.pendingRequests().syncToken(), new Refused(code));
+                update.reply(member.pendingRequests().syncToken(), refusal);
                 update.startSession(member);
             }
             update.put(member.afterSync().with(OpaqueBytes.EMPTY));

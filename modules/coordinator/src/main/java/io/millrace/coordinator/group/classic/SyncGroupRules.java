@@ -77,8 +77,10 @@ public final class SyncGroupRules {
             update.put(member.with(sync.assignments().getOrDefault(member.id(), OpaqueBytes.EMPTY)));
         }
         var stored = update.toRecord();
-        if (RecordSizeLimits.bytes(stored) > update.config().sizes().maxStoredBytes()) {
-            RebalanceRules.discardAssignments(update, Errors.UNKNOWN_SERVER_ERROR);
+        long maxBytes = update.config().sizes().maxClassicRecordBytes();
+        if (RecordSizeLimits.bytes(stored) > maxBytes) {
+            var reason = RecordSizeLimits.classicGroupTooLarge("subscriptions and assignments", maxBytes);
+            RebalanceRules.discardAssignments(update, new Refused(Errors.GROUP_MAX_SIZE_REACHED, reason));
             RebalanceRules.prepare(update, "the assignment is too large to store");
             return;
         }

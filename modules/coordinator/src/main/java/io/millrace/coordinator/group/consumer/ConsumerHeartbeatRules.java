@@ -75,7 +75,8 @@ public final class ConsumerHeartbeatRules {
             var mistake = RegexSubscriptionRules.mistake(metadata.regex());
             if (!mistake.isEmpty()) return new Refused(Errors.INVALID_REGULAR_EXPRESSION, mistake);
         }
-        if (!RecordSizeLimits.fitsGroup(update, before, before.with(metadata))) return RecordSizeLimits.GROUP_TOO_LARGE;
+        if (!RecordSizeLimits.fitsGroup(update, before, before.with(metadata)))
+            return RecordSizeLimits.groupTooLarge(update.context().config());
         var after =
                 updateMember(update, before, metadata, heartbeat.memberUpdate().owned());
 

@@ -95,7 +95,8 @@ public final class ShareHeartbeatRules {
         }
         var before = known == null ? ShareGroupMember.newMember(heartbeat.memberId()) : known;
         var subscribed = before.with(mergeMetadata(before.metadata(), heartbeat));
-        if (!RecordSizeLimits.fitsGroup(update, before, subscribed)) return RecordSizeLimits.GROUP_TOO_LARGE;
+        if (!RecordSizeLimits.fitsGroup(update, before, subscribed))
+            return RecordSizeLimits.groupTooLarge(update.context().config());
         update.put(subscribed);
         if (known == null || !subscribed.topics().equals(before.topics())) {
             update.subscribe(subscribed);

@@ -95,6 +95,11 @@ public final class ClassicGroup implements Group {
         return protocolBytes;
     }
 
+    /// The total size of the members' assignments.
+    public long assignmentBytes() {
+        return assignmentBytes;
+    }
+
     /// `NONE` if `memberRef` is a member that has not been fenced by another one with its instance id.
     public Errors checkMember(GroupCommand.MemberRef memberRef) {
         if (memberRef.instanceId() != null) {

@@ -67,9 +67,36 @@ public record GroupCoordinatorConfig(
     /// @param maxMembers       in one group (`group.max.size`); also limits member ids that were issued and not
     ///                         used yet
     /// @param maxMetadataChars of one committed offset (`offset.metadata.max.bytes`, counted in chars)
-    /// @param maxStoredBytes   of one group record with all subscriptions and assignments
+    /// @param maxStoredBytes   of the record of one member, or of a topology
     /// @param maxGroups        on one shard
-    public record Sizes(int maxMembers, int maxMetadataChars, int maxStoredBytes, int maxGroups) {
+    /// @param maxClassicBytes  of the metadata that all members of a classic group have sent, for all their
+    protocols
+    public record Sizes(int maxMembers, int maxMetadataChars, int maxStoredBytes, int maxGroups, int maxClassicBytes) {
+
+        /// The record of such a group still fits into a frame between nodes, and into a response for librdkafka.
+        private static final int MAX_CLASSIC_BYTES = 32 << 20;
+
+        private static final int MIN_CLASSIC_BYTES = 4 << 20;
+
+        /// A classic group is one record, which each rebalance copies several times.
+        private static final int HEAP_PER_CLASSIC_BYTE = 32;
+
+        /// With the highest limit for classic groups.
+        public Sizes(int maxMembers, int maxMetadataChars, int maxStoredBytes, int maxGroups) {
+            this(maxMembers, maxMetadataChars, maxStoredBytes, maxGroups, MAX_CLASSIC_BYTES);
+        }
+
+        /// The [#maxClassicBytes] of a node with this heap.
+        public static int classicBytesFor(long heapBytes) {
+            return Math.clamp(heapBytes / HEAP_PER_CLASSIC_BYTE, MIN_CLASSIC_BYTES, MAX_CLASSIC_BYTES);
+        }
+
+        /// The limit of a classic group's record. It leaves room for assignments that repeat all subscriptions. So a
+        /// group that grows is refused in JoinGroup: librdkafka retries an error of SyncGroup without reporting
+        it.
+        public long maxClassicRecordBytes() {
+            return 5L * maxClassicBytes / 2;
+        }
 
         public Sizes {
             if (maxMembers < 1) throw new IllegalArgumentException("maxMembers is below 1: " + maxMembers);
@@ -77,6 +104,8 @@ public record GroupCoordinatorConfig(
                 throw new IllegalArgumentException("maxMetadataChars is negative: " + maxMetadataChars);
             if (maxStoredBytes < 1) throw new IllegalArgumentException("maxStoredBytes is below 1: " + maxStoredBytes);
             if (maxGroups < 1) throw new IllegalArgumentException("maxGroups is below 1: " + maxGroups);
+            if (maxClassicBytes < 1)
+                throw new IllegalArgumentException("maxClassicBytes is below 1: " + maxClassicBytes);
         }
     }
 
@@ -199,7 +228,7 @@ public record GroupCoordinatorConfig(
     public static GroupCoordinatorConfig defaults() {
         return new GroupCoordinatorConfig(
                 new Sessions(6_000, 1_800_000, 0, 300_000),
-                new Sizes(5_000, 4_096, 1_000_000, 100_000),
+                new Sizes(5_000, 4_096, 4 << 20, 100_000),
                 new Retention(30L * 24 * 60 * 60 * 1000, 600_000));
     }
 }

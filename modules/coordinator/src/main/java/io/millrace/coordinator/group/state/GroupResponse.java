@@ -49,7 +49,19 @@ public sealed interface GroupResponse {
     /// JoinGroup failed.
     ///
     /// @param memberId the id to use in the next request; empty for none
-    record JoinRefused(Errors code, String memberId) implements GroupResponse {}
+    /// @param reason   as in [Refused]
+    record JoinRefused(
+            Errors code, String memberId, @Nullable String reason) implements GroupResponse {
+
+        public JoinRefused(Errors code, String memberId) {
+            this(code, memberId, null);
+        }
+
+        /// The group has reached the limit that `reason` names.
+        public static JoinRefused atLimit(String reason) {
+            return new JoinRefused(Errors.GROUP_MAX_SIZE_REACHED, "", reason);
+        }
+    }
 
     /// JoinGroup succeeded: the member is part of a generation.
     ///

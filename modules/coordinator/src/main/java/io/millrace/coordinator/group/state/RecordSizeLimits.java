@@ -2,6 +2,7 @@ package io.millrace.coordinator.group.state;
 
 import io.millrace.coordinator.group.state.GroupRecord.GroupStored;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.model.ByteSizeText;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
@@ -21,14 +22,33 @@ public final class RecordSizeLimits {
 
     /// Limit of all members' metadata in a consumer group, in multiples of `maxStoredBytes`, the limit for one
     /// member.
-    static final int MAX_GROUP_METADATA_FACTOR = 64;
+    private static final int MAX_GROUP_METADATA_FACTOR = 16;
 
     public static final Refused NAMES_TOO_LONG =
             new Refused(Errors.INVALID_REQUEST, "the names in the request are too long to be stored");
-    public static final Refused GROUP_TOO_LARGE =
-            new Refused(Errors.GROUP_MAX_SIZE_REACHED, "the subscriptions of all members take too much memory");
 
     private RecordSizeLimits() {}
+
+    /// Refuses a member of a consumer, share or streams group whose members have too much metadata together.
+    public static Refused groupTooLarge(GroupCoordinatorConfig config) {
+        return new Refused(
+                Errors.GROUP_MAX_SIZE_REACHED,
+                "the subscriptions of all members would take more than the limit of %s; divide the topics among several groups"
+                        .formatted(ByteSizeText.format(maxGroupBytes(config))));
+    }
+
+    /// Why a classic group cannot become larger.
+    ///
+    /// @param what is too large, in the plural
+    public static String classicGroupTooLarge(String what, long maxBytes) {
+        return ("the %s of all members would take more than the limit of %s, which grows with the heap of the nodes up"
+                        + " to a heap of 1 GiB; use fewer members or assignors, or divide the topics among several groups")
+                .formatted(what, ByteSizeText.format(maxBytes));
+    }
+
+    static long maxGroupBytes(GroupCoordinatorConfig config) {
+        return (long) MAX_GROUP_METADATA_FACTOR * config.sizes().maxStoredBytes();
+    }
 
     /// Whether a string from a client can be stored. It may be longer than what the client sent: each invalid
     /// byte has become a replacement character of three bytes.
@@ -81,16 +101,20 @@ public final class RecordSizeLimits {
 
     /// Whether a classic member's protocols fit into its record.
     public static boolean fits(GroupCommand.JoinOptions options, GroupCoordinatorConfig config) {
+        return bytes(options) <= config.sizes().maxStoredBytes();
+    }
+
+    /// The size of a classic member's metadata for all its protocols.
+    public static long bytes(GroupCommand.JoinOptions options) {
         long bytes = 0;
         for (var protocol : options.protocols()) bytes += protocol.metadata().sizeBytes();
-        return bytes <= config.sizes().maxStoredBytes();
+        return bytes;
     }
 
     /// Whether the group's total metadata stays within its limit.
     public static boolean fitsGroup(ServerAssignedGroupUpdate<?> update, GroupMember before, GroupMember now) {
         if (now.equals(before)) return true;
-        long maxBytes = (long) MAX_GROUP_METADATA_FACTOR
-                * update.context().config().sizes().maxStoredBytes();
+        long maxBytes = maxGroupBytes(update.context().config());
         return update.group().metadataBytes() + now.metadataBytes() <= maxBytes;
     }
 
@@ -105,7 +129,7 @@ public final class RecordSizeLimits {
     }
 
     /// The approximate memory of a subscription.
-    static long bytes(Set<String> topics) {
+    public static long bytes(Set<String> topics) {
         long bytes = OVERHEAD_BYTES;
         for (var topic : topics) bytes += OVERHEAD_BYTES + maxTextBytes(topic);
         return bytes;

@@ -51,8 +51,7 @@ public final class StreamsSizeLimits {
         var before = group.members().get(member.id());
         if (member.equals(before)) return true;
         long bytes = group.memberBytes() + bytes(member) - (before == null ? 0 : bytes(before));
-        long maxBytes = (long) RecordSizeLimits.MAX_GROUP_METADATA_FACTOR
-                * config.sizes().maxStoredBytes();
+        long maxBytes = RecordSizeLimits.maxGroupBytes(config);
         boolean hasOffsets = !member.reports().offsets().isEmpty()
                 || !member.reports().endOffsets().isEmpty();
         return bytes <= (hasOffsets ? maxBytes / 2 : maxBytes);

@@ -47,7 +47,7 @@ final class StreamsHeartbeatRules {
             // Tasks can be assigned without offsets, only less well.
             member = member.with(new Reports(heartbeat.report().connection(), false, Map.of(), Map.of()));
             if (!StreamsSizeLimits.fitsGroup(group, member, context.config()))
-                return Decision.reply(heartbeat.token(), RecordSizeLimits.GROUP_TOO_LARGE);
+                return Decision.reply(heartbeat.token(), RecordSizeLimits.groupTooLarge(context.config()));
         }
         return update.reply(heartbeat.token(), accept(update, heartbeat, before, member));
     }

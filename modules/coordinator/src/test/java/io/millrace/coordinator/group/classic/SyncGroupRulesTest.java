@@ -115,15 +115,16 @@ class SyncGroupRulesTest {
     @Test
     void anAssignmentTooLargeToStoreIsRefusedAndTheGroupRebalances() {
         var defaults = GroupCoordinatorConfig.defaults();
-        var sizes = new GroupCoordinatorConfig.Sizes(10, 4_096, 1_000, 10);
+        var sizes = new GroupCoordinatorConfig.Sizes(10, 4_096, 1_000, 10, 400);
         var small =
                 new GroupStateMachineHost(new GroupCoordinatorConfig(defaults.sessions(), sizes, defaults.retention()));
         var id = small.newMemberId();
         long token = small.send(small.join(memberRef(id), options("range")));
         small.advance(0);
         assertEquals(1, small.response(Joined.class, token).generation());
-        var refused = small.call(sync(memberRef(id), 1, Map.of(id, OpaqueBytes.of(new byte[1_000]))));
-        assertEquals(new Refused(Errors.UNKNOWN_SERVER_ERROR), refused);
+        var refused = small.call(Refused.class, sync(memberRef(id), 1, Map.of(id, OpaqueBytes.of(new byte[1_000]))));
+        assertEquals(Errors.GROUP_MAX_SIZE_REACHED, refused.code());
+        assertTrue(String.valueOf(refused.reason()).contains("the limit of 1000"), refused.reason());
         assertEquals("PreparingRebalance", small.state());
     }
 }

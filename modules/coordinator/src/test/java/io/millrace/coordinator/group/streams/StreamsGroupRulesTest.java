@@ -309,7 +309,7 @@ class StreamsGroupRulesTest extends StreamsGroupFixture {
     void reportedOffsetsLeaveRoomForNewMembers() {
         config = new GroupCoordinatorConfig(
                 config.sessions(),
-                new GroupCoordinatorConfig.Sizes(10, 10, 200, 10),
+                new GroupCoordinatorConfig.Sizes(10, 10, 800, 10),
                 config.retention(),
                 config.consumers(),
                 config.shareGroups(),
