@@ -404,7 +404,6 @@ final class ModuleRules {
             // the share of the heap for all requests, fetch sessions and backlogs: no simulated run reaches it
             "java/lang/Runtime",
             Set.of(
-                    "io/millrace/request/RequestMemory",
                     "io/millrace/request/SessionLimits",
                     "io/millrace/request/coordinator/CoordinatorMemory",
                     "io/millrace/request/quota/QuotaUsage",

@@ -2,6 +2,8 @@ package io.millrace.broker;
 
 import io.millrace.disk.FileSlice;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
+import io.millrace.model.metrics.MemoryAccount.Purpose;
 import io.millrace.net.Connection;
 import io.millrace.net.Frame;
 import io.millrace.net.Loop;
@@ -35,11 +37,11 @@ final class InProcessBrokerClient implements BrokerClient {
     private final ApiTable table;
     private final Shard shard;
     private final Function<ApiKeys, ApiMetrics> metricsOf;
-    private final RequestMemory memory;
+    private final MemoryAccount memory;
     private final Connection connection;
 
     /// @param shard the shard of the calling loop
-    InProcessBrokerClient(ApiTable table, Shard shard, Function<ApiKeys, ApiMetrics> metricsOf, RequestMemory memory) {
+    InProcessBrokerClient(ApiTable table, Shard shard, Function<ApiKeys, ApiMetrics> metricsOf, MemoryAccount memory) {
         this.table = table;
         this.shard = shard;
         this.metricsOf = metricsOf;
@@ -55,14 +57,20 @@ final class InProcessBrokerClient implements BrokerClient {
             return Promise.completed(new NoResponse("API %s version %d is not supported".formatted(api.name, version)));
         }
         var header = new Request(api, version, 0, null, NO_BYTES);
-        var context = new RequestContext(header, connection, shard, new EmptyFrame(), metricsOf.apply(api), memory);
+        var context = new RequestContext(
+                header,
+                connection,
+                shard,
+                Frame.onHeap(NO_BYTES),
+                metricsOf.apply(api),
+                new RequestMemory(memory, Purpose.NODE, connection));
         var outcome = new Promise<Outcome>();
         var timer = shard.loop().schedule(timeout.toNanos(), () -> {
             if (!outcome.isDone()) outcome.complete(new NoResponse("no response within " + timeout));
         });
         row.dispatch(request).handle(context, request).thenAccept(response -> {
             timer.cancel();
-            context.releaseMemory();
+            context.memory().release();
             if (response instanceof FetchResponseData fetched)
                 for (var topic : fetched.responses()) topic.partitions().forEach(InProcessBrokerClient::readFile);
             if (!outcome.isDone()) outcome.complete(new Response(response));
@@ -84,17 +92,6 @@ final class InProcessBrokerClient implements BrokerClient {
 
     @Override
     public void close() {}
-
-    private record EmptyFrame() implements Frame {
-
-        @Override
-        public ByteBuffer bytes() {
-            return NO_BYTES;
-        }
-
-        @Override
-        public void release() {}
-    }
 
     /// Stands in for the connection that handlers expect; it has no socket.
     private static final class LocalConnection extends SocketlessConnection {

@@ -151,7 +151,7 @@ public final class InProcessConnection extends SocketlessConnection implements A
         requester = request.requester;
         pending.add(request);
         try {
-            handler.onFrame(this, new HeapFrame(request.frame)).thenAccept(frame -> respond(request, frame));
+            handler.onFrame(this, Frame.onHeap(request.frame)).thenAccept(frame -> respond(request, frame));
         } catch (RuntimeException e) {
             close("a request failed: " + e.getMessage());
         }
@@ -253,11 +253,5 @@ public final class InProcessConnection extends SocketlessConnection implements A
     @Override
     public String toString() {
         return "%s over HTTP".formatted(client.address());
-    }
-
-    private record HeapFrame(ByteBuffer bytes) implements Frame {
-
-        @Override
-        public void release() {}
     }
 }

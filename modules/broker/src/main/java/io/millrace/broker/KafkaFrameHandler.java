@@ -4,6 +4,8 @@ import io.millrace.broker.activity.RecordedRequest;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
+import io.millrace.model.metrics.MemoryAccount.Purpose;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.Connection;
 import io.millrace.net.Frame;
@@ -20,7 +22,6 @@ import io.millrace.rpc.BrokerClient;
 import io.millrace.rpc.PeerConnection;
 import io.millrace.wire.MalformedRequestException;
 import io.millrace.wire.Request;
-import io.millrace.wire.RequestTooLargeException;
 import io.millrace.wire.ResponseWriter;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The requests of a client's connection take effect in their order ([#pipelineOf]). A request of an
 /// API that only Apache Kafka has is refused with UNSUPPORTED_VERSION. The connection is closed if a frame is no
-/// request that Kafka would answer, or needs too much memory once it is parsed ([RequestMemory]).
+/// request that Kafka would answer. A request starts when it has memory ([RequestAdmission]).
 public final class KafkaFrameHandler implements FrameHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaFrameHandler.class);
@@ -48,25 +49,27 @@ public final class KafkaFrameHandler implements FrameHandler {
     private final ApiTable table;
     private final Shards shards;
     private final Clock clock;
-    private final RequestMemory memory;
+    private final MemoryAccount memory;
+    private final RequestAdmission admission;
     private final RequestThrottle throttle;
     private final AuditLog auditLog;
     private final Map<ApiKeys, ApiMetrics> metricsByApi = new EnumMap<>(ApiKeys.class);
 
     public KafkaFrameHandler(ApiTable table, Shards shards, Clock clock, Metrics metrics) {
-        this(table, shards, clock, metrics, RequestMemory.ofHeap(metrics), new AuditLog(clock));
+        this(table, shards, clock, metrics, metrics.memory(), new AuditLog(clock));
     }
 
-    KafkaFrameHandler(ApiTable table, Shards shards, Clock clock, Metrics metrics, RequestMemory memory) {
+    KafkaFrameHandler(ApiTable table, Shards shards, Clock clock, Metrics metrics, MemoryAccount memory) {
         this(table, shards, clock, metrics, memory, new AuditLog(clock));
     }
 
     KafkaFrameHandler(
-            ApiTable table, Shards shards, Clock clock, Metrics metrics, RequestMemory memory, AuditLog auditLog) {
+            ApiTable table, Shards shards, Clock clock, Metrics metrics, MemoryAccount memory, AuditLog auditLog) {
         this.table = table;
         this.shards = shards;
         this.clock = clock;
         this.memory = memory;
+        this.admission = new RequestAdmission(clock);
         this.throttle = new RequestThrottle(clock, metrics);
         this.auditLog = auditLog;
         for (var row : table.rows()) metricsByApi.put(row.api(), new ApiMetrics(metrics, row.api()));
@@ -74,7 +77,7 @@ public final class KafkaFrameHandler implements FrameHandler {
 
     @Override
     public Promise<OutboundFrame> onFrame(Connection connection, Frame frame) {
-        return handle(connection, frame, accessDecisions(connection), memory);
+        return handle(connection, frame, Purpose.REQUEST);
     }
 
     /// Consecutive produce requests overlap, and so do consecutive offset commits, so that they share a sync. They
@@ -83,7 +86,11 @@ public final class KafkaFrameHandler implements FrameHandler {
     public int pipelineOf(ByteBuffer frameStart) {
         if (frameStart.remaining() < Short.BYTES) return NO_PIPELINE;
         short api = frameStart.getShort(frameStart.position());
-        return api == ApiKeys.PRODUCE.id || api == ApiKeys.OFFSET_COMMIT.id ? api : NO_PIPELINE;
+        return isPipelined(api) ? api : NO_PIPELINE;
+    }
+
+    private static boolean isPipelined(short api) {
+        return api == ApiKeys.PRODUCE.id || api == ApiKeys.OFFSET_COMMIT.id;
     }
 
     /// What limits the client; null if it may do everything.
@@ -106,7 +113,7 @@ public final class KafkaFrameHandler implements FrameHandler {
 
             @Override
             public Promise<OutboundFrame> onFrame(Connection connection, Frame frame) {
-                return handle(connection, frame, null, memory.ofNodes());
+                return handle(connection, frame, Purpose.NODE);
             }
 
             @Override
@@ -116,9 +123,7 @@ public final class KafkaFrameHandler implements FrameHandler {
         };
     }
 
-    /// @param decisions what the sender may do; null if it may do everything
-    private Promise<OutboundFrame> handle(
-            Connection connection, Frame frame, @Nullable AccessDecisions decisions, RequestMemory budget) {
+    private Promise<OutboundFrame> handle(Connection connection, Frame frame, Purpose purpose) {
         RequestContext context = null;
         try {
             long startNs = clock.monotonicNs();
@@ -129,28 +134,26 @@ public final class KafkaFrameHandler implements FrameHandler {
             if (row == null) return Promise.completed(unsupportedApi(request));
             if (!row.supports(request.version())) return Promise.completed(unsupportedVersion(request));
             context = new RequestContext(
-                    request, connection, shards.ofLoop(connection.loop()), frame, metricsOf(request.api()), budget);
+                    request,
+                    connection,
+                    shards.ofLoop(connection.loop()),
+                    frame,
+                    metricsOf(request.api()),
+                    new RequestMemory(memory, purpose, connection));
             if (request.api() == ApiKeys.API_VERSIONS
                     && !context.connectionState().awaitsLogin()) connection.setClient(clientOf(context));
             throttle.onReceived(context, request.api(), requestBytes);
-            var message = parseBody(request, context, budget);
-            var recorded = table.clients().onRequest(context, message, requestBytes, startNs);
-            var dispatch = row.dispatch(message);
-            var audited = AuditLog.subjectOf(context, request.api(), message, dispatch::change);
-            var refusal = audited.kind() == AuditLog.Kind.CHANGE ? auditLog.refusal() : "";
-            if (!refusal.isEmpty()) {
-                var refused = Promise.completed(context.errorResponse(Errors.POLICY_VIOLATION, refusal));
-                return toFrame(context, request, refused, startNs, recorded);
-            }
-            var response = decisions == null
-                    ? dispatch.handle(context, message)
-                    : row.handle(context, message, dispatch, decisions);
-            if (!audited.names().isEmpty()) response = logged(context, audited, response);
-            if (context.shard().isCutOff() && asksForLeaders(request.api(), message))
-                connection.sendElsewhere("this node is cut off from the metadata quorum");
-            throttle.onHandled(context, startNs);
-            context.countQueued(response);
-            return toFrame(context, request, response, startNs, recorded);
+            boolean isOrdered = purpose != Purpose.NODE && isPipelined(request.api().id);
+            var admitted = context;
+            return switch (admission.tryParse(context, isOrdered)) {
+                case RequestAdmission.Parsed(var message) -> run(context, row, message, purpose, requestBytes, startNs);
+                case RequestAdmission.MustWait wait ->
+                    admission.runLater(
+                            context,
+                            wait,
+                            isOrdered,
+                            message -> run(admitted, row, message, purpose, requestBytes, startNs));
+            };
         } catch (RuntimeException e) {
             if (context != null) context.onFailed(e);
             if (context == null || !context.isFrameTaken()) throw e;
@@ -159,8 +162,38 @@ public final class KafkaFrameHandler implements FrameHandler {
             connection.close("a request failed");
             return Promise.completed(OutboundFrame.NONE);
         } finally {
-            if (context == null || !context.isFrameTaken()) frame.release();
+            if (context == null) frame.release();
+            else context.releaseFrameUnlessTaken();
         }
+    }
+
+    private Promise<OutboundFrame> run(
+            RequestContext context,
+            ApiTable.Row row,
+            ApiMessage message,
+            Purpose purpose,
+            int requestBytes,
+            long startNs) {
+        var request = context.request();
+        var connection = context.connection();
+        var decisions = purpose == Purpose.NODE ? null : accessDecisions(connection);
+        var recorded = table.clients().onRequest(context, message, requestBytes, startNs);
+        var dispatch = row.dispatch(message);
+        var audited = AuditLog.subjectOf(context, request.api(), message, dispatch::change);
+        var refusal = audited.kind() == AuditLog.Kind.CHANGE ? auditLog.refusal() : "";
+        if (!refusal.isEmpty()) {
+            var refused = Promise.completed(context.errorResponse(Errors.POLICY_VIOLATION, refusal));
+            return toFrame(context, request, refused, startNs, recorded);
+        }
+        var response = decisions == null
+                ? dispatch.handle(context, message)
+                : row.handle(context, message, dispatch, decisions);
+        if (!audited.names().isEmpty()) response = logged(context, audited, response);
+        if (context.shard().isCutOff() && asksForLeaders(request.api(), message))
+            connection.sendElsewhere("this node is cut off from the metadata quorum");
+        throttle.onHandled(context, startNs);
+        context.countQueued(response);
+        return toFrame(context, request, response, startNs, recorded);
     }
 
     /// Requests with tags are from Millrace's tools, which have to ask this very node what is wrong with it.
@@ -189,18 +222,7 @@ public final class KafkaFrameHandler implements FrameHandler {
     ///
     /// @param shard the shard of the calling loop
     public BrokerClient localClient(Shard shard) {
-        return new InProcessBrokerClient(table, shard, this::metricsOf, memory.ofNodes());
-    }
-
-    /// Parses the request body and reserves the memory that it takes.
-    ///
-    /// @throws RequestTooLargeException if the request is too large or the memory is not available
-    private ApiMessage parseBody(Request request, RequestContext context, RequestMemory budget) {
-        var parsed = request.parse(budget.maxParsedBytes(), clock::monotonicNs);
-        if (context.reserveMemory(parsed.heapBytes())) return parsed.message();
-        throw new RequestTooLargeException(
-                "a request of API %s takes %d bytes of memory; the limit for all requests together is %d"
-                        .formatted(request.api().name, parsed.heapBytes(), budget.maxBytes()));
+        return new InProcessBrokerClient(table, shard, this::metricsOf, memory);
     }
 
     private Promise<OutboundFrame> toFrame(
@@ -210,7 +232,7 @@ public final class KafkaFrameHandler implements FrameHandler {
             long startNs,
             @Nullable RecordedRequest recorded) {
         return promise.map(body -> {
-            context.releaseMemory();
+            context.memory().release();
             long nowNs = clock.monotonicNs();
             context.countRequest(nowNs - startNs);
             throttle.onResponse(context, body);
@@ -252,7 +274,7 @@ public final class KafkaFrameHandler implements FrameHandler {
         }
         return encode(
                 request,
-                request.errorResponse(Errors.UNSUPPORTED_VERSION, memory.maxParsedBytes(), clock::monotonicNs));
+                request.errorResponse(Errors.UNSUPPORTED_VERSION, RequestContext.MAX_PARSED_BYTES, clock::monotonicNs));
     }
 
     /// The response to an ApiVersions request in a version newer than this broker supports. It uses version 0,

@@ -38,7 +38,7 @@ final class RequestThrottle {
         this.clock = clock;
         this.usage = new QuotaUsage(clock.monotonicNs());
         ClientState.QUOTA_ENTITIES.exportUsage(metrics, usage::usedPercent);
-        metrics.sharedHeap().track(usage::usedBytes);
+        metrics.memory().track(usage::usedBytes);
         for (var type : QuotaType.values()) {
             if (type.isForIp()) continue;
             throttled.put(

@@ -6,11 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
+import io.millrace.model.metrics.Reservation;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.OutboundFrame;
 import io.millrace.net.RequestOrder;
 import io.millrace.request.RecordedMetrics;
-import io.millrace.request.RequestMemory;
 import io.millrace.request.TestConnection;
 import io.millrace.request.TestFrame;
 import io.millrace.wire.MalformedRequestException;
@@ -53,7 +54,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Sends complete frames to the frame handler of a node with one event loop.
 class KafkaFrameHandlerTest {
 
-    private static final String PARSED_BYTES = "millrace_parsed_requests_bytes";
     private static final String TOO_LARGE = "millrace_requests_too_large_total";
 
     @TempDir
@@ -86,7 +86,7 @@ class KafkaFrameHandlerTest {
         var thrown = assertThrows(RequestTooLargeException.class, () -> send(frame));
         assertTrue(frame.isReleased());
         assertEquals(1, fixture.metrics.value(TOO_LARGE, "api", api.name));
-        assertEquals(0, fixture.metrics.value(PARSED_BYTES));
+        assertEquals(0, fixture.memory.workBytes());
         return String.valueOf(thrown.getMessage());
     }
 
@@ -132,14 +132,14 @@ class KafkaFrameHandlerTest {
         var response = send(frame);
         assertTrue(frame.isReleased());
         assertFalse(response.isDone());
-        assertTrue(fixture.metrics.value(PARSED_BYTES) > 0);
+        assertTrue(fixture.memory.workBytes() > 0);
         fixture.advanceTime(60_000);
         assertTrue(response.isDone());
-        assertEquals(0, fixture.metrics.value(PARSED_BYTES));
+        assertEquals(0, fixture.memory.workBytes());
 
         send(TestFrame.of(ApiKeys.FETCH, 18, waiting(1)));
         client.disconnect();
-        assertEquals(0, fixture.metrics.value(PARSED_BYTES), "the client has disconnected");
+        assertEquals(0, fixture.memory.workBytes(), "the client has disconnected");
     }
 
     @Test
@@ -155,7 +155,7 @@ class KafkaFrameHandlerTest {
 
     @Test
     void aLargeRequestIsAnswered() throws IOException {
-        var memory = new RequestMemory(64 << 20, new RecordedMetrics());
+        var memory = new MemoryAccount(256 << 20);
         var ofLargerNode =
                 new KafkaFrameHandler(fixture.table(), fixture.shards, fixture.clock, new RecordedMetrics(), memory);
         var frame = TestFrame.of(ApiKeys.METADATA, 12, topics(300, "x".repeat(30_000)));
@@ -166,40 +166,80 @@ class KafkaFrameHandlerTest {
     @Test
     void aRequestThatNeedsMoreThanAllMemoryIsRefused() {
         var message = refused(ApiKeys.METADATA, 12, topics(10_000, ""));
-        assertEquals("a request of API Metadata version 12: it takes more than 1048576 bytes of memory", message);
+        assertEquals(
+                "a request of API Metadata version 12 takes more than 1572863 bytes of memory; send smaller requests",
+                message);
+    }
+
+    /// Takes all that large requests could get.
+    private Reservation occupyMemory() {
+        var others = fixture.memory.newReservation(MemoryAccount.Purpose.REQUEST);
+        others.resize(fixture.memory.availableBytes());
+        return others;
+    }
+
+    private static TestFrame produce(int partitions) {
+        var data = new ArrayList<PartitionProduceData>();
+        for (int i = 0; i < partitions; i++) data.add(new PartitionProduceData().setIndex(i));
+        var produce = new ProduceRequestData().setAcks((short) 1);
+        produce.topicData()
+                .add(new TopicProduceData().setTopicId(BrokerFixture.ORDERS).setPartitionData(data));
+        return TestFrame.of(ApiKeys.PRODUCE, 13, produce);
     }
 
     @Test
-    void requestsTogetherMayNotExceedTheMemoryLimit() {
-        fixture.createOrders(1);
-        send(TestFrame.of(ApiKeys.FETCH, 18, waiting(1)));
-        send(TestFrame.of(ApiKeys.METADATA, 12, topics(1_500, "")));
-        long before = fixture.metrics.value(PARSED_BYTES);
-        fixture.memory.tryReserve((1 << 20) - before - 1000);
-        var frame = TestFrame.of(ApiKeys.METADATA, 12, topics(100, ""));
-        var thrown = assertThrows(RequestTooLargeException.class, () -> send(frame));
-        assertTrue(
-                String.valueOf(thrown.getMessage()).endsWith("the limit for all requests together is 1048576"),
-                thrown.getMessage());
+    void aLargeRequestWaitsForMemoryWhileSmallRequestsGoOn() {
+        var others = occupyMemory();
+        var frame = TestFrame.of(ApiKeys.METADATA, 12, topics(3_500, ""));
+        var response = send(frame);
+        var bystander = new TestConnection(fixture.loops.getFirst());
+        assertTrue(frameHandler.onFrame(bystander, produce(1)).isDone());
+        fixture.advanceTime(1_000);
+        assertFalse(response.isDone());
+
+        others.close();
+        fixture.advanceTime(1);
+        assertTrue(response.value().heldBytes() > 5_000);
         assertTrue(frame.isReleased());
-        fixture.memory.release((1 << 20) - before - 1000);
-        assertTrue(send(TestFrame.of(ApiKeys.METADATA, 12, topics(100, ""))).isDone());
+        assertEquals(0, fixture.memory.workBytes());
     }
 
     @Test
-    void aFetchWithoutMemoryToWaitCompletesImmediately() {
-        fixture.createOrders(10);
-        var request = waiting(10);
-        long toRead = Request.read(TestFrame.of(ApiKeys.FETCH, 18, request).bytes())
-                .parse(Long.MAX_VALUE, () -> 0)
-                .heapBytes();
-        long others = (1 << 20) - toRead - 100;
-        assertTrue(fixture.memory.tryReserve(others));
-        assertTrue(send(TestFrame.of(ApiKeys.FETCH, 18, request)).isDone());
-        assertEquals(others, fixture.metrics.value(PARSED_BYTES));
+    void aSmallWriteDoesNotOvertakeAWriteOfItsConnectionThatWaits() {
+        var others = occupyMemory();
+        var order = new ArrayList<String>();
+        send(produce(1_000)).thenAccept(_ -> order.add("large"));
+        send(produce(1)).thenAccept(_ -> order.add("small"));
+        assertEquals(List.of(), order);
 
-        fixture.memory.release(10_000);
-        assertFalse(send(TestFrame.of(ApiKeys.FETCH, 18, request)).isDone());
+        others.close();
+        fixture.advanceTime(1);
+        assertEquals(List.of("large", "small"), order);
+        assertTrue(send(produce(1)).isDone());
+    }
+
+    @Test
+    void aConnectionWhoseRequestGetsNoMemoryIsClosedWithoutTheWritesBehindIt() {
+        var others = occupyMemory();
+        var frames = List.of(produce(1_000), produce(1));
+        var responses = frames.stream().map(this::send).toList();
+        fixture.advanceTime(10_000);
+        assertFalse(client.closeReason.isEmpty());
+        for (var response : responses) assertEquals(OutboundFrame.NONE, response.value());
+        assertTrue(frames.stream().allMatch(TestFrame::isReleased));
+        assertEquals(others.bytes(), fixture.memory.workBytes());
+        assertFalse(fixture.memory.hasWaiters());
+    }
+
+    @Test
+    void waitingFetchesLeaveMostOfTheMemoryToOtherRequests() {
+        fixture.createOrders(100);
+        int waiting = 0;
+        while (!send(TestFrame.of(ApiKeys.FETCH, 18, waiting(100))).isDone()) waiting++;
+        assertTrue(waiting > 1, waiting + " wait");
+        assertEquals(500_000_000, client.pauseNs, "or it would ask again at once");
+        assertFalse(send(TestFrame.of(ApiKeys.FETCH, 18, waiting(1))).isDone(), "a small fetch still waits");
+        assertTrue(send(TestFrame.of(ApiKeys.METADATA, 12, topics(3_500, ""))).isDone());
     }
 
     @Test
@@ -210,7 +250,7 @@ class KafkaFrameHandlerTest {
         var noise = new TestFrame(ByteBuffer.allocate(5));
         assertThrows(MalformedRequestException.class, () -> send(noise));
         assertTrue(noise.isReleased());
-        assertEquals(0, fixture.metrics.value(PARSED_BYTES));
+        assertEquals(0, fixture.memory.workBytes());
     }
 
     /// Some clients do not ask for the supported APIs first. They would repeat the request on a new connection.
@@ -289,14 +329,16 @@ class KafkaFrameHandlerTest {
     @Test
     void aNodeIsServedWhileClientsHaveAllTheirMemory() {
         fixture.createOrders(1);
-        assertTrue(fixture.memory.tryReserve(fixture.memory.maxBytes()));
-        assertThrows(RequestTooLargeException.class, () -> send(TestFrame.of(ApiKeys.FETCH, 18, waiting(1))));
+        var clients = new ArrayList<Reservation>();
+        do clients.add(fixture.memory.newReservation(MemoryAccount.Purpose.REQUEST));
+        while (clients.getLast().tryGrow(100));
+        var metadata = topics(100, "");
+        assertFalse(send(TestFrame.of(ApiKeys.METADATA, 12, metadata)).isDone());
 
-        var response = frameHandler.forNodes().onFrame(client, TestFrame.of(ApiKeys.FETCH, 18, waiting(1)));
-        assertFalse(response.isDone(), "it has the memory to wait");
-        fixture.advanceTime(60_000);
-        assertTrue(response.isDone());
-        fixture.memory.release(fixture.memory.maxBytes());
+        assertTrue(frameHandler
+                .forNodes()
+                .onFrame(client, TestFrame.of(ApiKeys.METADATA, 12, metadata))
+                .isDone());
     }
 
     /// Starts requests as a socket does, and returns how many are in progress when the next request has to wait.

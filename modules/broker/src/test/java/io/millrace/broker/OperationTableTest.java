@@ -26,12 +26,14 @@ import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.request.ApiMetrics;
 import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
+import io.millrace.request.RequestMemory;
 import io.millrace.request.TestConnection;
 import io.millrace.request.TestFrame;
 import io.millrace.tiering.cut.CutRequest;
@@ -414,13 +416,14 @@ class OperationTableTest {
 
         var frame = TestFrame.of(row.api(), row.maxVersion(), message);
         var header = Request.read(frame.bytes());
+        var connection = connectionOf(sender);
         var context = new RequestContext(
                 header,
-                connectionOf(sender),
+                connection,
                 fixture.shard(0),
                 frame,
                 new ApiMetrics(Metrics.NONE, row.api()),
-                fixture.memory);
+                new RequestMemory(fixture.memory, MemoryAccount.Purpose.REQUEST, connection));
         var request = header.parseUnlimited();
         var decisions = Objects.requireNonNull(table.accessDecisions(fixture.loops.getFirst()));
         var _ = sender == Sender.NODE

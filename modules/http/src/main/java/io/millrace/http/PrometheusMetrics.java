@@ -4,8 +4,8 @@ import io.millrace.http.rest.metrics.SampledMetrics;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.metrics.ClientSample;
 import io.millrace.model.metrics.GroupPosition;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
-import io.millrace.model.metrics.SharedHeap;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
@@ -50,7 +50,7 @@ public final class PrometheusMetrics implements Metrics {
     private final Set<String> brokenGauges = ConcurrentHashMap.newKeySet();
     private final List<Supplier<List<GroupPosition>>> groupPositions = new CopyOnWriteArrayList<>();
     private final MetricsHistory history = new MetricsHistory(this);
-    private final SharedHeap sharedHeap = new SharedHeap(Runtime.getRuntime().maxMemory());
+    private final MemoryAccount memory = new MemoryAccount(Runtime.getRuntime().maxMemory());
     private boolean jvmRegistered;
 
     /// Set by the thread that starts the node, and read by those that collect metrics.
@@ -112,7 +112,7 @@ public final class PrometheusMetrics implements Metrics {
     /// Begins the history of topics and groups, which needs the ids of topics and the states of the brokers.
     public void recordFlows(Supplier<ClusterImage> image) {
         history.setImage(image);
-        sharedHeap.track(history.flows()::usedBytes);
+        memory.track(history.flows()::usedBytes);
     }
 
     /// The positions of all groups that this node coordinates.
@@ -126,8 +126,8 @@ public final class PrometheusMetrics implements Metrics {
     }
 
     @Override
-    public SharedHeap sharedHeap() {
-        return sharedHeap;
+    public MemoryAccount memory() {
+        return memory;
     }
 
     /// Reads all metrics, on the calling thread.

@@ -2,8 +2,8 @@ package io.millrace.logdir;
 
 import io.millrace.model.RateLimit;
 import io.millrace.model.metrics.ClientState;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
-import io.millrace.model.metrics.SharedHeap;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,7 +35,7 @@ public final class ProducerBudget {
     private static final long STANDALONE_BYTES = 4 << 20;
     private static final Duration BURST = Duration.ofSeconds(1);
 
-    private final SharedHeap shared;
+    private final MemoryAccount shared;
     private final long limitBytes;
     private final Duration minIdle;
     private final RateLimit admissionRate;
@@ -57,7 +57,7 @@ public final class ProducerBudget {
                 "millrace_producers_refused_total", "Batches of new producers that were refused for lack of memory");
         this.idleEvictions = evictions(metrics, "idle");
         this.activeEvictions = evictions(metrics, "active");
-        this.shared = metrics.sharedHeap();
+        this.shared = metrics.memory();
         shared.track(usedBytes::get);
         ClientState.PRODUCERS.exportUsage(metrics, this::usedPercent);
     }

@@ -13,4 +13,13 @@ public interface Frame {
     ///
     /// @throws IllegalStateException when it was released before
     void release();
+
+    /// A frame that the garbage collector releases.
+    static Frame onHeap(ByteBuffer bytes) {
+        record OnHeap(ByteBuffer bytes) implements Frame {
+            @Override
+            public void release() {}
+        }
+        return new OnHeap(bytes);
+    }
 }

@@ -10,6 +10,11 @@ final class PeerTimeouts {
     /// A partly received frame must grow by this much within each [NetLimits#frameStallTimeout], or be completed.
     private static final long MIN_PROGRESS_BYTES = 4 << 10;
 
+    /// While others wait for memory, a peer must read [#MIN_READ_BYTES] in this time, or all that it occupies.
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final long MIN_READ_BYTES = 1 << 20;
+
     private final NetLimits limits;
     private final FrameReceiver receiver;
     private final ResponseQueue responses;
@@ -22,6 +27,12 @@ final class PeerTimeouts {
     private long progressBytes;
     private long progressFrames;
 
+    /// When the peer had last read enough of its responses, and how many bytes in all.
+    private long lastReadNs;
+
+    private long readBytes;
+    private boolean hadUnsentResponse;
+
     PeerTimeouts(NetLimits limits, FrameReceiver receiver, ResponseQueue responses, long openedNs) {
         this.limits = limits;
         this.receiver = receiver;
@@ -29,6 +40,7 @@ final class PeerTimeouts {
         this.openedNs = openedNs;
         this.lastTrafficNs = openedNs;
         this.lastProgressNs = openedNs;
+        this.lastReadNs = openedNs;
     }
 
     /// Something was sent or received.
@@ -58,6 +70,10 @@ final class PeerTimeouts {
             return new ClosingCause(
                     CloseReason.ANSWERS_STALLED,
                     "the peer has not read its responses for " + seconds(limits.idleTimeout()));
+        if (!isReading(nowNs) && responses.holdsUpOthers())
+            return new ClosingCause(
+                    CloseReason.ANSWERS_STALLED,
+                    "the peer reads its responses too slowly, and other requests wait for their memory");
         if (isIdle && pendingClose != null) return pendingClose;
         if (isIdle && maySendRequests && responses.pendingCount() == 0)
             return new ClosingCause(CloseReason.IDLE, "idle for " + seconds(limits.idleTimeout()));
@@ -70,6 +86,16 @@ final class PeerTimeouts {
                     CloseReason.FRAME_STALLED,
                     "a partly received frame made no progress for " + seconds(limits.frameStallTimeout()));
         return null;
+    }
+
+    private boolean isReading(long nowNs) {
+        boolean wasWaiting = hadUnsentResponse;
+        hadUnsentResponse = responses.hasUnsentResponse();
+        boolean isSlow = responses.sentBytes() - readBytes < Math.min(MIN_READ_BYTES, responses.heldBytes());
+        if (wasWaiting && hadUnsentResponse && isSlow) return nowNs - lastReadNs <= READ_TIMEOUT.toNanos();
+        lastReadNs = nowNs;
+        readBytes = responses.sentBytes();
+        return true;
     }
 
     private boolean isProgressing(Transport transport, boolean mayRead, long nowNs) {

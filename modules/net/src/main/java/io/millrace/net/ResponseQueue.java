@@ -1,6 +1,8 @@
 package io.millrace.net;
 
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
+import io.millrace.model.metrics.Reservation;
 import io.millrace.net.OutboundFrame.Bytes;
 import io.millrace.net.OutboundFrame.FileRegion;
 import java.io.IOException;
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// does not read occupies at most [NetLimits#maxResponseBytesPerConnection] plus the responses to its requests in
 /// flight.
 ///
+/// What the socket does not take at once is charged to the node's [MemoryAccount]. While others wait for memory, a
+/// peer that leaves its responses there loses its connection ([PeerTimeouts]).
+///
 /// Small buffers and file regions are gathered into one write, which wakes the peer once. Large direct buffers are
 /// written without a copy, and large file regions are sent by the kernel unless they have to be encrypted. Each
 /// file region is released once: when it is sent, or when the connection has closed.
@@ -26,7 +31,13 @@ final class ResponseQueue {
     private static final int MIN_DIRECT_WRITE_BYTES = 32 << 10;
     private static final int MAX_EMPTY_WRITES = 16;
 
+    /// Up to this size, responses are charged only if they are still there after a flush. So the usual response
+    /// costs no access to the account.
+    private static final long MAX_UNCHARGED_BYTES = 16 << 10;
+
     private final SocketConnection connection;
+    private final MemoryAccount account;
+    private final Reservation memory;
     private final Consumer<OutboundFrame> responseListener = this::onResponse;
 
     /// A ring buffer of the pending responses, the next one to send at `head`. Its length is a power of two.
@@ -39,12 +50,15 @@ final class ResponseQueue {
     private int partIndex;
 
     private long heldBytes;
+    private long sentBytes;
     private boolean blocked;
     private boolean closed;
     private int emptyWrites;
 
-    ResponseQueue(SocketConnection connection) {
+    ResponseQueue(SocketConnection connection, MemoryAccount account) {
         this.connection = connection;
+        this.account = account;
+        this.memory = account.newReservation(MemoryAccount.Purpose.REQUEST);
     }
 
     /// Adds the response to the next request. [OutboundFrame#NONE] is skipped if the promise has completed: it
@@ -73,6 +87,8 @@ final class ResponseQueue {
             if (count > 0) emptyWrites = 0;
             sent += count;
         }
+        sentBytes += sent;
+        memory.resize(heldBytes);
         return sent;
     }
 
@@ -105,6 +121,16 @@ final class ResponseQueue {
         return heldBytes;
     }
 
+    /// All bytes that the socket has accepted.
+    long sentBytes() {
+        return sentBytes;
+    }
+
+    /// Whether the peer has responses to read whose memory others wait for.
+    boolean holdsUpOthers() {
+        return hasUnsentResponse() && memory.bytes() > 0 && account.hasWaiters();
+    }
+
     /// Drops all responses: the complete ones at once, the others when their promises complete.
     void close() {
         closed = true;
@@ -115,6 +141,7 @@ final class ResponseQueue {
         Arrays.fill(pending, null);
         size = 0;
         heldBytes = 0;
+        memory.close();
     }
 
     private void onResponse(OutboundFrame response) {
@@ -124,6 +151,7 @@ final class ResponseQueue {
             return;
         }
         heldBytes += response.heldBytes();
+        if (heldBytes > MAX_UNCHARGED_BYTES) memory.resize(heldBytes);
         if (isReady()) connection.scheduleFlush();
     }
 

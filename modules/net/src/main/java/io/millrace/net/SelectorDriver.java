@@ -1,6 +1,7 @@
 package io.millrace.net;
 
 import io.millrace.model.Clock;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics.Counter;
 import io.millrace.model.system.Interruptions;
 import java.io.IOException;
@@ -182,6 +183,10 @@ final class SelectorDriver implements EventLoop.IoDriver {
 
     Interruptions interruptions() {
         return shared.interruptions();
+    }
+
+    MemoryAccount memory() {
+        return shared.memory();
     }
 
     NetLimits limits() {

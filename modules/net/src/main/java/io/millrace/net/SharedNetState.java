@@ -1,6 +1,7 @@
 package io.millrace.net;
 
 import io.millrace.model.Clock;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.system.Interruptions;
 import io.millrace.model.system.SetupQueue;
@@ -25,6 +26,7 @@ record SharedNetState(
         ConnectionQuotas quotas,
         ConnectionQuotas nodeQuotas,
         Map<Traffic, ReceiveBudget> budgets,
+        MemoryAccount memory,
         NetMetrics metrics,
         Executor tlsThreads,
         Executor nodeTlsThread,
@@ -50,6 +52,7 @@ record SharedNetState(
                 new ConnectionQuotas(limits.maxConnections(), limits.maxConnectionsPerIp()),
                 new ConnectionQuotas(nodeConnections, nodeConnections / 2),
                 budgets,
+                metrics.memory(),
                 new NetMetrics(metrics),
                 startTlsThreads(
                         "tls-handshake-", Math.max(1, Runtime.getRuntime().availableProcessors() / 2), clock),

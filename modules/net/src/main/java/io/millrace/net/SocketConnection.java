@@ -2,6 +2,7 @@ package io.millrace.net;
 
 import io.millrace.model.Promise;
 import io.millrace.model.Requester;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.system.ClientSocket;
 import io.millrace.model.system.Interruptions;
 import java.io.Closeable;
@@ -96,7 +97,8 @@ final class SocketConnection extends SelectionHandler implements Connection {
         localAddress = info.localAddress();
         receiver = new FrameReceiver(
                 this, driver.pool(owner.traffic()), owner.traffic().maxFrameBytes(driver.limits()));
-        responses = new ResponseQueue(this);
+        responses = new ResponseQueue(
+                this, !isOutbound && owner.traffic() == Traffic.CLIENTS ? driver.memory() : MemoryAccount.UNLIMITED);
         timeouts = new PeerTimeouts(driver.limits(), receiver, responses, driver.nowNs());
         order = new RequestOrder(owner::pipelineOf);
         clientSocket = new ClientSocket(key.channel(), driver.interruptions());

@@ -11,7 +11,7 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.net.Loop;
 import io.millrace.replica.context.ShardContext;
 import io.millrace.replica.leader.LeadershipCheck;
@@ -132,8 +132,8 @@ public final class Shard {
     }
 
     /// The limit for the partitions and the state of clients on this node.
-    public SharedHeap sharedHeap() {
-        return context.metrics().sharedHeap();
+    public MemoryAccount memory() {
+        return context.metrics().memory();
     }
 
     /// The metadata image; it does not change within a task of the loop.

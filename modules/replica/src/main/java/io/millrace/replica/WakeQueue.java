@@ -2,7 +2,7 @@ package io.millrace.replica;
 
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionMemory;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard.LookupResult;
 import io.millrace.replica.context.ShardContext;
@@ -17,8 +17,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Wakes the dormant replicas that requests need, as far as the [SharedHeap] has memory for their logs. The other
-/// replicas wait in turn, while [Dormancy] closes idle logs early. Belongs to the shard's loop.
+/// Wakes the dormant replicas that requests need, as far as the [MemoryAccount] has memory for their logs. The
+/// other replicas wait in turn, while [Dormancy] closes idle logs early. Belongs to the shard's loop.
 ///
 /// A follower wakes with its leader and does not wait here, because that would hold up commits.
 final class WakeQueue {
@@ -38,7 +38,7 @@ final class WakeQueue {
 
     private final Loop loop;
     private final Clock clock;
-    private final SharedHeap heap;
+    private final MemoryAccount heap;
     private final IntSupplier shardCount;
     private final Consumer<PartitionSlot> opener;
 
@@ -60,7 +60,7 @@ final class WakeQueue {
     WakeQueue(Loop loop, ShardContext context, IntSupplier shardCount, Consumer<PartitionSlot> opener) {
         this.loop = loop;
         this.clock = context.clock();
-        this.heap = context.metrics().sharedHeap();
+        this.heap = context.metrics().memory();
         this.shardCount = shardCount;
         this.opener = opener;
         this.nextWarningNs = clock.monotonicNs();

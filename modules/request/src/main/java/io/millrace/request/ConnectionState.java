@@ -2,6 +2,7 @@ package io.millrace.request;
 
 import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.metadata.image.QuotaEntity;
+import io.millrace.model.Promise;
 import io.millrace.net.Connection;
 import io.millrace.request.activity.ConnectedClient;
 import io.millrace.request.login.SaslLogin;
@@ -28,6 +29,8 @@ public final class ConnectionState {
     /// Quotas are looked up again for a connection that uses more client ids, such as one of a proxy.
     private static final int MAX_CLIENT_IDS = 16;
 
+    private static final Promise<Boolean> ADMITTED = Promise.completed(true);
+
     private final Set<Runnable> cleanups = new LinkedHashSet<>();
     private @Nullable ConcurrencyLimiter lookupLimiter;
     private @Nullable OutsideCommits outsideCommits;
@@ -44,6 +47,9 @@ public final class ConnectionState {
     private final KnownPositions positions = new KnownPositions();
     private final ConnectedClient client = new ConnectedClient();
 
+    /// Completes when the latest request that had to wait for memory has started, or with false if it was dropped.
+    private Promise<Boolean> lastAdmission = ADMITTED;
+
     /// The state attached to `connection`; created at the first call.
     public static ConnectionState of(Connection connection) {
         if (connection.attachment() instanceof ConnectionState existing) return existing;
@@ -59,6 +65,15 @@ public final class ConnectionState {
 
     public void removeCleanup(Runnable cleanup) {
         cleanups.remove(cleanup);
+    }
+
+    /// What the next request has to wait for, so that it overtakes no request that waits for memory.
+    public Promise<Boolean> lastAdmission() {
+        return lastAdmission;
+    }
+
+    public void setLastAdmission(Promise<Boolean> admission) {
+        lastAdmission = admission;
     }
 
     /// Who the client is: the user that has logged in, or the name in its certificate. `User:ANONYMOUS` for a

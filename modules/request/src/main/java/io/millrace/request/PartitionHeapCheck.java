@@ -12,7 +12,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.placement.NodeSettings;
 import io.millrace.model.PartitionMemory;
 import io.millrace.model.Promise;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Refuses new partitions for which the state of clients has left no memory in the [SharedHeap]. The controller
+/// Refuses new partitions for which the state of clients has left no memory in the [MemoryAccount]. The controller
 /// does not know that state, so the node that gets the request takes itself as typical. An instance serves one
 /// request, and counts what it has admitted.
 public final class PartitionHeapCheck {
@@ -32,21 +32,21 @@ public final class PartitionHeapCheck {
                     + " Delete unused groups, queues or topics, or give all nodes a larger heap (MILLRACE_JVM_OPTS=-Xmx...).";
 
     private final ClusterImage image;
-    private final SharedHeap heap;
+    private final MemoryAccount heap;
     private final int node;
     private final long replicaBytes;
     private long admittedBytes;
 
     public PartitionHeapCheck(Shard shard) {
         this.image = shard.image();
-        this.heap = shard.sharedHeap();
+        this.heap = shard.memory();
         this.node = shard.nodeId();
         this.replicaBytes =
                 shard.isDormancyOn() ? PartitionMemory.DORMANT_REPLICA_BYTES : PartitionMemory.ACTIVE_REPLICA_BYTES;
     }
 
-    /// What the [SharedHeap] counts for the partitions of a node. Moves and repairs can put more than their budget
-    /// on a node, and that must not take all memory from its clients. Any thread.
+    /// What the [MemoryAccount] counts for the partitions of a node. Moves and repairs can put more than their
+    /// budget on a node, and that must not take all memory from its clients. Any thread.
     public static long sharedBytes(ClusterImage image, Shards shards) {
         var first = shards.all().getFirst();
         long logs = 0;
@@ -54,7 +54,7 @@ public final class PartitionHeapCheck {
         var counts = image.partitionCounts();
         long bytes = PartitionMemory.dormantBytes(counts.replicas().getOrDefault(first.nodeId(), 0), counts.all())
                 + logs * (PartitionMemory.ACTIVE_REPLICA_BYTES - PartitionMemory.DORMANT_REPLICA_BYTES);
-        return Math.min(bytes, first.sharedHeap().heapBytes() * PartitionMemory.MAX_HEAP_PERCENT / 100);
+        return Math.min(bytes, first.memory().heapBytes() * PartitionMemory.MAX_HEAP_PERCENT / 100);
     }
 
     /// Whether so many new partitions fit. Partitions that exceed their own budget are left to the controller,

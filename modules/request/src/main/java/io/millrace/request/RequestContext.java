@@ -13,6 +13,7 @@ import io.millrace.replica.Shard;
 import io.millrace.request.quota.RequestQuotas;
 import io.millrace.wire.Request;
 import io.millrace.wire.RequestTooLargeException;
+import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -23,23 +24,31 @@ import org.jspecify.annotations.Nullable;
 /// The context of one request in progress: header, connection, shard, reserved memory and metrics.
 public final class RequestContext {
 
-    /// If a request reserves more memory than this, the memory is also released when the connection closes, and
-    /// not only with the response.
-    private static final long MIN_CLEANUP_BYTES = 64 << 10;
+    /// The most heap that one parsed request may take, without records. For comparison: an OffsetCommit for
+    /// 100,000 partitions takes 43 MiB.
+    public static final long MAX_PARSED_BYTES = 64 << 20;
 
-    private final Request request;
+    /// Smaller frames share their receive buffer with other connections.
+    private static final int MAX_COPIED_BYTES = 256 << 10;
+
+    /// Who has to release the request's bytes.
+    private enum FrameOwner {
+        /// The code that has received the frame, when the handler has returned.
+        CALLER,
+        /// The code that lets the request wait for memory.
+        WAITER,
+        /// The handler, after [RequestContext#takeFrame].
+        HANDLER
+    }
+
     private final Connection connection;
     private final Requester requester;
     private final Shard shard;
-    private final Frame frame;
     private final ApiMetrics metrics;
     private final RequestMemory memory;
-
-    private long reservedBytes;
-
-    /// The cleanup action that releases the memory if the connection closes before the response; null if not
-    /// registered.
-    private @Nullable Runnable cleanup;
+    private Request request;
+    private Frame frame;
+    private FrameOwner frameOwner = FrameOwner.CALLER;
 
     private @Nullable RequestQuotas quotas;
 
@@ -48,7 +57,6 @@ public final class RequestContext {
 
     private @Nullable String errorMessage;
     private Access access = Access.UNLIMITED;
-    private boolean isFrameTaken;
     private boolean expectsNoResponse;
 
     public RequestContext(
@@ -65,6 +73,11 @@ public final class RequestContext {
         this.frame = frame;
         this.metrics = metrics;
         this.memory = memory;
+    }
+
+    /// The header, and the bytes of the body.
+    public Request request() {
+        return request;
     }
 
     public String api() {
@@ -151,12 +164,12 @@ public final class RequestContext {
     /// has returned.
     public ApiMessage errorResponse(Errors code) {
         // the same bytes have been parsed within the limit of time before
-        return request.errorResponse(countError(code), memory.maxParsedBytes(), () -> 0);
+        return request.errorResponse(countError(code), MAX_PARSED_BYTES, () -> 0);
     }
 
     /// The same with a message of its own, if the response has one.
     public ApiMessage errorResponse(Errors code, String message) {
-        return request.errorResponse(countError(code).exception(message), memory.maxParsedBytes(), () -> 0);
+        return request.errorResponse(countError(code).exception(message), MAX_PARSED_BYTES, () -> 0);
     }
 
     /// The right to do something with a resource, which the client lacks.
@@ -204,54 +217,54 @@ public final class RequestContext {
     /// Transfers ownership of the request's bytes to the caller, who must run the returned action exactly once, on
     /// any thread, to release them.
     public Runnable takeFrame() {
-        isFrameTaken = true;
+        frameOwner = FrameOwner.HANDLER;
         return frame::release;
     }
 
     public boolean isFrameTaken() {
-        return isFrameTaken;
+        return frameOwner == FrameOwner.HANDLER;
     }
 
-    /// Reserves additional memory until the response. False if that would exceed the limit for all requests: then
-    /// nothing is reserved.
+    /// Called by the receiver of the frame, when it is done with it.
+    public void releaseFrameUnlessTaken() {
+        if (frameOwner == FrameOwner.CALLER) frame.release();
+    }
+
+    /// Keeps the bytes of a request that has to wait, until [#releaseKeptFrame]. A small request is copied, since
+    /// it would keep a whole receive buffer from other connections.
+    public void keepFrame() {
+        frameOwner = FrameOwner.WAITER;
+        var body = request.body();
+        if (body.remaining() > MAX_COPIED_BYTES || !memory.tryReserve(body.remaining())) return;
+        var copy = ByteBuffer.allocate(body.remaining()).put(body.duplicate()).flip();
+        request = new Request(request.api(), request.version(), request.correlationId(), request.clientId(), copy);
+        frame.release();
+        frame = Frame.onHeap(copy);
+    }
+
+    /// Releases the bytes after [#keepFrame], unless the handler has taken them.
+    public void releaseKeptFrame() {
+        if (frameOwner == FrameOwner.WAITER) frame.release();
+    }
+
+    /// See [RequestMemory#tryReserve].
     public boolean reserveMemory(long bytes) {
-        if (!memory.tryReserve(bytes)) return false;
-        onReserved(bytes);
-        return true;
+        return memory.tryReserve(bytes);
     }
 
-    /// The request takes more memory than it could know before. That may exceed the limit for all requests: then others
-    /// are refused until the response is sent.
-    public void addMemory(long bytes) {
-        memory.reserve(bytes);
-        onReserved(bytes);
+    /// See [RequestMemory#await].
+    public Promise<Boolean> awaitMemory(long bytes) {
+        return memory.await(bytes);
     }
 
-    private void onReserved(long bytes) {
-        reservedBytes += bytes;
-        if (reservedBytes > MIN_CLEANUP_BYTES && cleanup == null) {
-            cleanup = this::releaseMemory;
-            connectionState().addCleanup(cleanup);
-        }
-    }
-
-    /// Releases the reserved memory. Idempotent.
-    public void releaseMemory() {
-        memory.release(reservedBytes);
-        reservedBytes = 0;
-        if (cleanup != null) connectionState().removeCleanup(cleanup);
-    }
-
-    /// Releases a part of the reserved memory that is not needed any more.
-    public void releaseMemory(long bytes) {
-        long released = Math.min(bytes, reservedBytes); // the client may have disconnected, which releases everything
-        memory.release(released);
-        reservedBytes -= released;
+    /// What the request has taken from the node's memory.
+    public RequestMemory memory() {
+        return memory;
     }
 
     /// The request failed with an exception and gets no response.
     public void onFailed(RuntimeException cause) {
-        releaseMemory();
+        memory.release();
         if (cause instanceof RequestTooLargeException) metrics.countTooLarge();
     }
 

@@ -1,80 +1,112 @@
 package io.millrace.request;
 
-import io.millrace.model.metrics.Metrics;
-import java.util.concurrent.atomic.AtomicLong;
+import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
+import io.millrace.model.metrics.MemoryAccount.Purpose;
+import io.millrace.model.metrics.Reservation;
+import io.millrace.net.Connection;
+import io.millrace.net.MemoryWait;
+import org.jspecify.annotations.Nullable;
 
-/// Limits the heap that parsed requests take until their responses are sent, over all event loops. The frames as
-/// received are not included; `net` limits those.
-///
-/// A request that would exceed the limit is refused and its connection closed, so requests cannot exhaust the
-/// heap. Thread-safe.
+/// What one request has taken from the node's [MemoryAccount] until its response is encoded. Belongs to the loop
+/// of its connection.
 public final class RequestMemory {
 
-    /// The maximum heap that one parsed request may take, without records. For comparison: an OffsetCommit for
-    /// 100,000 partitions takes 43 MiB.
-    static final long MAX_PARSED_BYTES = 64 << 20;
+    /// For how long a request waits for memory: a third of the time after which Kafka's clients give up.
+    static final long TIMEOUT_NS = 10_000_000_000L;
 
-    /// All requests together may take the maximum heap size divided by this.
-    private static final int HEAP_DIVISOR = 4;
+    /// Handlers need not complete the requests of a closed connection. So a request that has more than this loses
+    /// its memory [#TIMEOUT_NS] after the close at the latest.
+    private static final long MIN_CLEANUP_BYTES = 64 << 10;
 
-    private final long maxBytes;
-    private final AtomicLong reservedBytes = new AtomicLong();
+    private static final long NS_PER_MS = 1_000_000;
 
-    private final RequestMemory ofNodes;
+    /// The default of `fetch.max.wait.ms`.
+    private static final long MAX_PAUSE_NS = 500 * NS_PER_MS;
 
-    /// @param maxBytes the limit for all requests of clients together
-    public RequestMemory(long maxBytes, Metrics metrics) {
-        this.maxBytes = maxBytes;
-        var nodes = new RequestMemory(maxBytes / 2);
-        this.ofNodes = nodes;
-        metrics.gauge(
-                "millrace_parsed_requests_bytes",
-                "Heap taken by parsed requests until they are answered.",
-                () -> reservedBytes.get() + nodes.reservedBytes.get());
+    private final MemoryAccount account;
+    private final Purpose purpose;
+    private final Connection connection;
+    private final Reservation reservation;
+
+    /// Null unless it is registered with the connection.
+    private @Nullable Runnable cleanup;
+
+    public RequestMemory(MemoryAccount account, Purpose purpose, Connection connection) {
+        this.account = account;
+        this.purpose = purpose;
+        this.connection = connection;
+        this.reservation = account.newReservation(purpose);
     }
 
-    private RequestMemory(long maxBytes) {
-        this.maxBytes = maxBytes;
-        this.ofNodes = this;
-    }
-
-    /// Further memory for the requests of nodes, so that clients cannot keep a follower from fetching.
-    public RequestMemory ofNodes() {
-        return ofNodes;
-    }
-
-    public static RequestMemory ofHeap(Metrics metrics) {
-        return new RequestMemory(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, metrics);
-    }
-
-    /// The limit for one request.
-    public long maxParsedBytes() {
-        return Math.min(MAX_PARSED_BYTES, maxBytes);
-    }
-
-    /// The limit for all requests together.
-    public long maxBytes() {
-        return maxBytes;
-    }
-
-    /// Reserves `bytes`. False if that would exceed the limit: then nothing is reserved.
+    /// Takes `bytes` more if they are free now.
     public boolean tryReserve(long bytes) {
-        long current;
-        do {
-            current = reservedBytes.get();
-            if (current + bytes > maxBytes) return false;
-        } while (!reservedBytes.compareAndSet(current, current + bytes));
+        if (!reservation.tryGrow(bytes)) return false;
+        releaseAfterClose();
         return true;
     }
 
-    /// Reserves `bytes`, even above the limit.
-    void reserve(long bytes) {
-        reservedBytes.addAndGet(bytes);
+    /// Takes `bytes` more when it is the turn of this request. False after [#TIMEOUT_NS], when the client has
+    /// disconnected, and at once if the bytes [cannot be had][#canReserve].
+    public Promise<Boolean> await(long bytes) {
+        if (tryReserve(bytes)) return Promise.completed(true);
+        if (!canReserve(bytes)) return Promise.completed(false);
+        var wait = MemoryWait.start(account.newReservation(purpose), bytes, connection.loop(), TIMEOUT_NS);
+        Runnable cancel = wait::cancel;
+        if (isOfClient()) ConnectionState.of(connection).addCleanup(cancel);
+        return wait.result().map(granted -> {
+            if (isOfClient()) ConnectionState.of(connection).removeCleanup(cancel);
+            try (granted) {
+                add(granted.bytes());
+                return granted.bytes() > 0;
+            }
+        });
     }
 
-    /// Releases reserved bytes.
+    /// Whether the request could get so many more bytes if other requests ended.
+    public boolean canReserve(long bytes) {
+        return bytes <= maxBytes();
+    }
+
+    /// The most that the request could get in addition to what it has.
+    public long maxBytes() {
+        return account.maxReservationBytes() - reservation.bytes();
+    }
+
+    /// For how long a fetch may wait for records: 0 if the node cannot spare its memory for so long. The
+    /// connection is then paused for a moment, since the client would repeat the fetch at once.
+    public int allowedWaitMs(int maxWaitMs) {
+        if (maxWaitMs <= 0 || reservation.tryKeep()) return maxWaitMs;
+        connection.pauseRequests(Math.min(maxWaitMs * NS_PER_MS, MAX_PAUSE_NS));
+        return 0;
+    }
+
+    /// Takes `bytes` more for objects that exist already, even if they are not free.
+    public void add(long bytes) {
+        reservation.resize(reservation.bytes() + bytes);
+        releaseAfterClose();
+    }
+
+    /// Releases a part that is not needed any more.
     public void release(long bytes) {
-        long reserved = reservedBytes.addAndGet(-bytes);
-        assert reserved >= 0 : "released more bytes than were reserved: " + reserved;
+        reservation.shrink(bytes);
+    }
+
+    /// Releases everything.
+    public void release() {
+        reservation.close();
+        if (cleanup != null) ConnectionState.of(connection).removeCleanup(cleanup);
+        cleanup = null;
+    }
+
+    private void releaseAfterClose() {
+        if (reservation.bytes() <= MIN_CLEANUP_BYTES || cleanup != null || !isOfClient()) return;
+        cleanup = () -> connection.loop().schedule(TIMEOUT_NS, reservation::close);
+        ConnectionState.of(connection).addCleanup(cleanup);
+    }
+
+    /// The connections of nodes have no [ConnectionState].
+    private boolean isOfClient() {
+        return purpose != Purpose.NODE;
     }
 }

@@ -1,15 +1,15 @@
 package io.millrace.request;
 
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Counts the fetch sessions or the share sessions of a node in its [SharedHeap]. All event loops share it.
+/// Counts the fetch sessions or the share sessions of a node in its [MemoryAccount]. All event loops share it.
 public final class SessionMemory {
 
-    private final SharedHeap heap;
+    private final MemoryAccount heap;
     private final AtomicLong usedBytes = new AtomicLong();
 
-    public SessionMemory(SharedHeap heap) {
+    public SessionMemory(MemoryAccount heap) {
         this.heap = heap;
         heap.track(usedBytes::get);
     }

@@ -1,8 +1,8 @@
 package io.millrace.request;
 
 import io.millrace.model.metrics.GroupPosition;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
-import io.millrace.model.metrics.SharedHeap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /// Metrics whose values a test can read.
 public final class RecordedMetrics implements Metrics {
 
-    private SharedHeap sharedHeap = SharedHeap.UNLIMITED;
+    private MemoryAccount memory = MemoryAccount.UNLIMITED;
 
     private final Map<String, AtomicLong> counters = new HashMap<>();
     private final Map<String, LongSupplier> gauges = new HashMap<>();
@@ -61,13 +61,13 @@ public final class RecordedMetrics implements Metrics {
     }
 
     /// Gives the code under test a limit for all its state.
-    public void setSharedHeap(SharedHeap heap) {
-        sharedHeap = heap;
+    public void setMemoryAccount(MemoryAccount heap) {
+        memory = heap;
     }
 
     @Override
-    public SharedHeap sharedHeap() {
-        return sharedHeap;
+    public MemoryAccount memory() {
+        return memory;
     }
 
     @Override

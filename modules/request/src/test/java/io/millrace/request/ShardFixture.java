@@ -16,6 +16,7 @@ import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
@@ -66,7 +67,7 @@ public class ShardFixture implements AutoCloseable {
     public final HangingDisk disk = new HangingDisk();
     public final IdlePeers peers = new IdlePeers();
     public final RecordedMetrics metrics = new RecordedMetrics();
-    public final RequestMemory memory = new RequestMemory(1 << 20, metrics);
+    public final MemoryAccount memory = new MemoryAccount(4 << 20);
     public final LogDirectory logDirectory;
     public final ShardContext shardContext;
     public int maxDecompressedBytes = 1 << 20;
@@ -235,6 +236,11 @@ public class ShardFixture implements AutoCloseable {
     public RequestContext requestContext(ApiKeys api, int version, TestConnection caller, TestFrame frame) {
         var request = new Request(api, (short) version, 1, "app", frame.bytes());
         return new RequestContext(
-                request, caller, shards.ofLoop(caller.loop()), frame, new ApiMetrics(metrics, api), memory);
+                request,
+                caller,
+                shards.ofLoop(caller.loop()),
+                frame,
+                new ApiMetrics(metrics, api),
+                new RequestMemory(memory, MemoryAccount.Purpose.REQUEST, caller));
     }
 }

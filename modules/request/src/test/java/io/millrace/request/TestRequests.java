@@ -11,6 +11,7 @@ import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.record.BatchCompressor;
 import io.millrace.model.record.BatchFilter;
@@ -50,13 +51,14 @@ public final class TestRequests {
 
     public static RequestContext of(ApiKeys api, int version, Shard shard) {
         var request = new Request(api, (short) version, 1, "app", ByteBuffer.allocate(0));
+        var connection = new TestConnection(shard.loop());
         return new RequestContext(
                 request,
-                new TestConnection(shard.loop()),
+                connection,
                 shard,
                 new TestFrame(ByteBuffer.allocate(0)),
                 new ApiMetrics(Metrics.NONE, api),
-                new RequestMemory(Long.MAX_VALUE, Metrics.NONE));
+                new RequestMemory(MemoryAccount.UNLIMITED, MemoryAccount.Purpose.REQUEST, connection));
     }
 
     /// A shard with this cluster image. It belongs to no [Shards], so it opens no partitions.

@@ -3,7 +3,7 @@ package io.millrace.request;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.statemachine.Decision;
 import io.millrace.model.statemachine.Effect;
@@ -54,7 +54,7 @@ public record WordCountCoordinator()
     }
 
     @Override
-    public WordCounter newStateMachine(long heapBytes, SharedHeap shared) {
+    public WordCounter newStateMachine(long heapBytes, MemoryAccount shared) {
         return new WordCounter();
     }
 

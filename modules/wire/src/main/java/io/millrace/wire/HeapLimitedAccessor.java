@@ -65,6 +65,9 @@ final class HeapLimitedAccessor extends ByteBufferAccessor {
     /// True while a single value is read, whose length is known.
     private boolean isInsideValue;
 
+    /// Whether the latest check has found the heap limit too low.
+    private boolean isAtLimit;
+
     /// @param maxHeapBytes the maximum heap size of the message
     /// @param clockNs      monotonic nanoseconds
     HeapLimitedAccessor(ByteBuffer bytes, long maxHeapBytes, LongSupplier clockNs) {
@@ -78,7 +81,15 @@ final class HeapLimitedAccessor extends ByteBufferAccessor {
     @Override
     public int remaining() {
         int unread = super.remaining();
-        return isInsideValue ? unread : (int) Math.min(unread, (maxHeapBytes - heapBytes) / VALUE_BYTES);
+        if (isInsideValue) return unread;
+        long elements = (maxHeapBytes - heapBytes) / VALUE_BYTES;
+        isAtLimit = elements < unread;
+        return (int) Math.min(unread, elements);
+    }
+
+    /// After parsing has failed: whether it might succeed with more heap.
+    boolean isAtLimit() {
+        return isAtLimit;
     }
 
     long heapBytes() {
@@ -87,7 +98,8 @@ final class HeapLimitedAccessor extends ByteBufferAccessor {
 
     private void countHeap(long bytes) {
         heapBytes += bytes;
-        if (heapBytes > maxHeapBytes) {
+        isAtLimit = heapBytes > maxHeapBytes;
+        if (isAtLimit) {
             throw new RequestTooLargeException("it takes more than %d bytes of memory".formatted(maxHeapBytes));
         }
         valueCount++;

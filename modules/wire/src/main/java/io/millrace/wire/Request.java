@@ -101,7 +101,21 @@ public record Request(
     /// @throws MalformedRequestException when the bytes are not a body of this API and version
     /// @throws RequestTooLargeException when parsing would take too much heap or time
     public Parsed parse(long maxHeapBytes, LongSupplier clockNs) {
+        return parse(new HeapLimitedAccessor(body.duplicate(), maxHeapBytes, clockNs));
+    }
+
+    /// The same, but null if the objects need more than `maxHeapBytes`.
+    public @Nullable Parsed tryParse(long maxHeapBytes, LongSupplier clockNs) {
         var bytes = new HeapLimitedAccessor(body.duplicate(), maxHeapBytes, clockNs);
+        try {
+            return parse(bytes);
+        } catch (RequestTooLargeException | MalformedRequestException e) {
+            if (bytes.isAtLimit()) return null;
+            throw e;
+        }
+    }
+
+    private Parsed parse(HeapLimitedAccessor bytes) {
         var message = read(() -> {
             var read = api.messageType.newRequest();
             read.read(bytes, version);

@@ -19,7 +19,7 @@ import io.millrace.http.rest.metrics.NodeMetrics;
 import io.millrace.http.rest.metrics.SampledMetrics;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.access.Operation;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -49,7 +49,7 @@ final class DetachedRoutes implements AutoCloseable {
                 _ -> session,
                 unused(NodeFetches.class),
                 unused(OtherNodes.class),
-                new MetricsSources(unused(SampledMetrics.class), unused(NodeMetrics.class), SharedHeap.UNLIMITED),
+                new MetricsSources(unused(SampledMetrics.class), unused(NodeMetrics.class), MemoryAccount.UNLIMITED),
                 new RecordCodecs(unused(RecordEncoder.class), unused(RecordDecoder.class)),
                 10);
         server.createContext("/", routes);

@@ -75,7 +75,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
         int loops = shards.all().size();
         this.caughtUp = new PerShard<>(
                 shards, shard -> new CaughtUpPartitions(shard, shards, clock, MAX_CAUGHT_UP_PARTITIONS / loops));
-        var memory = new SessionMemory(shards.all().getFirst().sharedHeap());
+        var memory = new SessionMemory(shards.all().getFirst().memory());
         for (var _ : shards.all()) {
             sessionsByLoop.add(new FetchSessionCache(
                     limits.sessions() == 0 ? 0 : Math.max(1, limits.sessions() / loops),
@@ -145,14 +145,29 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
             @Nullable FetchSession session,
             List<Position> positions,
             boolean isFull) {
+        long bytes = WAITING_BYTES_PER_PARTITION * positions.size();
+        if (context.reserveMemory(bytes)) return readReserved(context, request, session, positions, isFull);
+        return context.awaitMemory(bytes).flatMap(isReserved -> {
+            if (isReserved) return readReserved(context, request, session, positions, isFull);
+            // old versions have no error for the whole fetch
+            context.connection().close("there is no memory for a fetch of " + positions.size() + " partitions");
+            return Promise.completed(new FetchResponseData());
+        });
+    }
+
+    private Promise<FetchResponseData> readReserved(
+            RequestContext context,
+            FetchRequestData request,
+            @Nullable FetchSession session,
+            List<Position> positions,
+            boolean isFull) {
         var quotas = context.quotas();
         int allowedBytes = quotas == null ? maxBytes : quotas.limitFetchBytes(maxBytes);
         int maxResponseBytes = Math.min(allowedBytes, Math.max(0, request.maxBytes()));
         int minResponseBytes = Math.clamp(request.minBytes(), 0, maxResponseBytes);
         var nearestReplica = new NearestReplica(context, request.rackId());
         boolean isReadCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
-        boolean mayWait = context.reserveMemory(WAITING_BYTES_PER_PARTITION * positions.size());
-        int maxWaitMs = mayWait ? request.maxWaitMs() : 0;
+        int maxWaitMs = context.memory().allowedWaitMs(request.maxWaitMs());
         // a client that does not wait asks for the present state
         boolean followsChanges = maxWaitMs > 0 && minResponseBytes > 0;
         var options = new WaitingFetch.Options(

@@ -23,7 +23,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.ClientState;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.LogRecord;
 import io.millrace.queue.retention.ConsumerRetention;
 import io.millrace.queue.retention.GroupPositionsHandler;
@@ -98,7 +98,7 @@ public final class GroupCoordinator
         this.coordinators = new CoordinatorRuntime<>(kind, context, shards);
         this.logStarts = new LogStartReports(this, partitionStarts(), context.clock());
         var lagBudget = new LagBudget(context.metrics().maxSeries());
-        context.metrics().sharedHeap().track(lagBudget::usedBytes);
+        context.metrics().memory().track(lagBudget::usedBytes);
         this.lagMonitors = new PerShard<>(
                 shards,
                 shard -> new GroupLagMonitor(
@@ -274,7 +274,7 @@ public final class GroupCoordinator
         }
 
         @Override
-        public GroupStateMachine newStateMachine(long heapBytes, SharedHeap shared) {
+        public GroupStateMachine newStateMachine(long heapBytes, MemoryAccount shared) {
             return new GroupStateMachine(config, heapBytes, shared);
         }
 

@@ -314,7 +314,7 @@ final class GroupLagMonitor {
 
     /// A dormant partition wakes once for each offset at which a group stays behind, unless the heap is full.
     private Promise<List<Long>> wakeAndLookUp(Shard owner, List<PartitionLag> requested) {
-        if (owner.sharedHeap().isFullWith(0)) return lookUpTimestamps(owner, requested);
+        if (owner.memory().isFullWith(0)) return lookUpTimestamps(owner, requested);
         var opened = requested.stream()
                 .map(lag -> owner.find(lag.topicId(), lag.partition()))
                 .toList();

@@ -68,7 +68,7 @@ final class RequestedScan {
 
     private void scanNext() {
         // a scan may wake a dormant partition
-        if (waiting.isEmpty() || done.isDone() || shard.sharedHeap().isFullWith(0)) {
+        if (waiting.isEmpty() || done.isDone() || shard.memory().isFullWith(0)) {
             Promise.allOf(writes).thenAccept(_ -> finish());
             return;
         }

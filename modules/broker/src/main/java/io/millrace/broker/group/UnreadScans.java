@@ -65,7 +65,7 @@ final class UnreadScans {
             if (position != null && position.scanStart() != UnreadPosition.NO_SCAN) waiting.add(lag);
         }
         // a scan may wake a dormant partition
-        if (isRunning || shard.sharedHeap().isFullWith(0)) return;
+        if (isRunning || shard.memory().isFullWith(0)) return;
         pass++;
         scanNext(MAX_OFFSETS_PER_PASS, clock.monotonicNs() + MAX_PASS_NS);
     }

@@ -13,7 +13,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.ClientState;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.LogRecord;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
@@ -158,7 +158,7 @@ public final class TransactionCoordinator implements TxnCommandRouter {
         }
 
         @Override
-        public TxnStateMachine newStateMachine(long heapBytes, SharedHeap shared) {
+        public TxnStateMachine newStateMachine(long heapBytes, MemoryAccount shared) {
             return new TxnStateMachine(config, heapBytes, shared, () -> firstProducerId);
         }
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.HeapSize;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.request.SessionLimits;
 import io.millrace.request.SessionMemory;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class FetchSessionCacheTest {
 
     private final FetchSessionCache sessions =
-            new FetchSessionCache(3, 10, new SessionMemory(SharedHeap.UNLIMITED), new Random(1));
+            new FetchSessionCache(3, 10, new SessionMemory(MemoryAccount.UNLIMITED), new Random(1));
 
     /// A request for `count` partitions, starting with partition `first`.
     private static FetchRequestData wants(int first, int count) {
@@ -62,8 +62,8 @@ class FetchSessionCacheTest {
     }
 
     @Test
-    void sessionsCountInTheSharedHeapAndOnlyThoseThatGrowEndAtItsLimit() {
-        var heap = new SharedHeap(10 * SessionLimits.SESSION_BYTES_PER_PARTITION);
+    void sessionsCountInTheMemoryAccountAndOnlyThoseThatGrowEndAtItsLimit() {
+        var heap = new MemoryAccount(10 * SessionLimits.SESSION_BYTES_PER_PARTITION);
         var cache = new FetchSessionCache(100, 1_000, new SessionMemory(heap), new Random(1));
         var session = Objects.requireNonNull(cache.open(wants(0, 6), true, 0));
         assertNull(cache.open(wants(0, 6), true, 0));
@@ -127,7 +127,7 @@ class FetchSessionCacheTest {
 
     @Test
     void sessionsTakeNoMoreThanTheirBudgetCounts() {
-        var cache = new FetchSessionCache(100, 1_000, new SessionMemory(SharedHeap.UNLIMITED), new Random(1));
+        var cache = new FetchSessionCache(100, 1_000, new SessionMemory(MemoryAccount.UNLIMITED), new Random(1));
         for (int i = 0; i < 100; i++) {
             var session = Objects.requireNonNull(cache.open(wants(0, 2), true, 0));
             assertTrue(cache.update(session, wants(0, 2), seconds(1)));

@@ -126,7 +126,7 @@ class ViewAccessTest {
         var context = fixture.requestContext(ApiKeys.FETCH, version, caller, new TestFrame(ByteBuffer.allocate(0)));
         fixture.files.isFull = random.nextInt(4) == 0;
         var response = handler.handle(context, request);
-        response.thenAccept(_ -> context.releaseMemory()); // as if it had been sent
+        response.thenAccept(_ -> context.memory().release()); // as if it had been sent
         fixture.runAll();
         append(fixture);
         fixture.files.isFull = false;

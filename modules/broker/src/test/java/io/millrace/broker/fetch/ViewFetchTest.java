@@ -106,7 +106,7 @@ class ViewFetchTest {
         var caller = new TestConnection(fixture.loops.getFirst());
         var context = fixture.requestContext(ApiKeys.FETCH, 18, caller, new TestFrame(ByteBuffer.allocate(0)));
         var response = handler.handle(context, request);
-        response.thenAccept(_ -> context.releaseMemory()); // as if it had been sent
+        response.thenAccept(_ -> context.memory().release()); // as if it had been sent
         fixture.runLoops();
         return response;
     }

@@ -461,7 +461,7 @@ class GroupLagMonitorTest extends LagMonitorFixture {
     }
 
     @Test
-    void aSeriesTakesNoMoreThanTheSharedHeapCounts() {
+    void aSeriesTakesNoMoreThanTheMemoryAccountCounts() {
         var metrics = new RecordedMetrics();
         var budget = new LagBudget(1_000);
         var series = new LagSeries(0, budget, metrics, _ -> {});

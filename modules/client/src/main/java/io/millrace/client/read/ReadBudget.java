@@ -3,7 +3,7 @@ package io.millrace.client.read;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.Failure.MessageTooLarge;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -56,11 +56,11 @@ public final class ReadBudget {
         /// This part of the pool is available even if partitions and the state of clients fill the heap.
         private static final int GUARANTEED_DIVISOR = 8;
 
-        private final SharedHeap heap;
+        private final MemoryAccount heap;
         private final Semaphore freeKib;
         private final long maxBytes;
 
-        public Pool(long maxBytes, SharedHeap heap) {
+        public Pool(long maxBytes, MemoryAccount heap) {
             int kib = (int) Math.min(Integer.MAX_VALUE, maxBytes >> 10);
             this.heap = heap;
             this.freeKib = new Semaphore(kib, true);

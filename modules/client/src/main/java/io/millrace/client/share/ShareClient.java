@@ -10,7 +10,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
 import io.millrace.model.access.Operation;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,11 +43,12 @@ public final class ShareClient implements AutoCloseable {
     ///
     /// @param waitPermits one for each request that may wait; further requests are refused
     /// @param heap        limits the members
-    public ShareClient(Semaphore waitPermits, SharedHeap heap) {
+    public ShareClient(Semaphore waitPermits, MemoryAccount heap) {
         this(waitPermits, MAX_IDLE, FETCH_TIMEOUT, Runtime.getRuntime().maxMemory() / 8, heap);
     }
 
-    ShareClient(Semaphore waitPermits, Duration maxIdle, Duration fetchTimeout, long maxMemoryBytes, SharedHeap heap) {
+    ShareClient(
+            Semaphore waitPermits, Duration maxIdle, Duration fetchTimeout, long maxMemoryBytes, MemoryAccount heap) {
         this.members = new ShareMembers(maxIdle, fetchTimeout, heap);
         this.memory = new ReceiveMemory(maxMemoryBytes);
         this.waitPermits = waitPermits;

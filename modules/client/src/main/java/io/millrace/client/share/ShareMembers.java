@@ -3,7 +3,7 @@ package io.millrace.client.share;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -64,7 +64,7 @@ final class ShareMembers {
         }
     }
 
-    private final SharedHeap heap;
+    private final MemoryAccount heap;
     private final Duration maxIdle;
     private final Duration fetchTimeout;
     private final Map<ShareMember.Key, Entry> entries = new HashMap<>();
@@ -74,7 +74,7 @@ final class ShareMembers {
 
     /// @param maxIdle a member leaves at its next heartbeat after this time without a request
     /// @param fetchTimeout see [WaitingReceives#WaitingReceives]
-    ShareMembers(Duration maxIdle, Duration fetchTimeout, SharedHeap heap) {
+    ShareMembers(Duration maxIdle, Duration fetchTimeout, MemoryAccount heap) {
         this.heap = heap;
         heap.track(this::usedBytes);
         this.maxIdle = maxIdle;

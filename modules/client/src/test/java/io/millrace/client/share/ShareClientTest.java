@@ -12,7 +12,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.PartitionState;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.wire.LeaseField;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,7 +42,7 @@ class ShareClientTest {
     private final LeadersInMemory leaders = new LeadersInMemory();
     private final Semaphore waitPermits = new Semaphore(10);
     private final ShareClient client =
-            new ShareClient(waitPermits, Duration.ofMillis(100), LONG, 64 << 20, SharedHeap.UNLIMITED);
+            new ShareClient(waitPermits, Duration.ofMillis(100), LONG, 64 << 20, MemoryAccount.UNLIMITED);
     private final CompletableFuture<Void> departure = new CompletableFuture<>();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -205,7 +205,7 @@ class ShareClientTest {
     @Test
     void aWorkerAboveItsQuotaPauses() throws Exception {
         leaders.append(2, 2);
-        try (var patient = new ShareClient(waitPermits, LONG, LONG, 64 << 20, SharedHeap.UNLIMITED)) {
+        try (var patient = new ShareClient(waitPermits, LONG, LONG, 64 << 20, MemoryAccount.UNLIMITED)) {
             var options = new ReceiveOptions("workers", Set.of("jobs"), 1, LONG, LeaseField.OF_GROUP);
             for (int throttleMs : new int[] {50, 3_600_000}) {
                 leaders.throttleMs = throttleMs;

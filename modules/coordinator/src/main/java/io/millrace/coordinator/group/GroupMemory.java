@@ -22,7 +22,7 @@ import io.millrace.coordinator.group.state.ShareGroupMember;
 import io.millrace.coordinator.group.state.StreamsGroup;
 import io.millrace.coordinator.group.state.StreamsGroupCommand.StreamsHeartbeat;
 import io.millrace.model.metrics.ClientState;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.statemachine.Decision;
 import java.util.Map;
 import java.util.Set;
@@ -56,7 +56,7 @@ public final class GroupMemory {
             Errors.POLICY_VIOLATION,
             "the coordinator has no memory for more members; close unused consumers, or give the nodes a larger heap");
 
-    private final SharedHeap shared;
+    private final MemoryAccount shared;
     private final long maxGroupBytes;
     private final long maxMemberBytes;
 
@@ -64,7 +64,7 @@ public final class GroupMemory {
     private volatile long groupBytes;
     private volatile long memberBytes;
 
-    GroupMemory(long heapBytes, SharedHeap shared) {
+    GroupMemory(long heapBytes, MemoryAccount shared) {
         this.shared = shared;
         maxGroupBytes = ClientState.GROUPS.budgetBytes(heapBytes);
         maxMemberBytes = ClientState.GROUP_MEMBERS.budgetBytes(heapBytes);

@@ -90,7 +90,7 @@ import io.millrace.coordinator.group.state.StreamsGroupRecord.StreamsEpochSet;
 import io.millrace.coordinator.group.state.TargetAssignmentRules;
 import io.millrace.coordinator.group.streams.StreamsGroupRules;
 import io.millrace.coordinator.group.streams.StreamsLeaveRules;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.statemachine.Decision;
 import io.millrace.model.statemachine.StateMachine;
 import java.util.HashMap;
@@ -122,11 +122,11 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
 
     /// Without a budget for the heap.
     public GroupStateMachine(GroupCoordinatorConfig config) {
-        this(config, Long.MAX_VALUE, SharedHeap.UNLIMITED);
+        this(config, Long.MAX_VALUE, MemoryAccount.UNLIMITED);
     }
 
     /// @param heapBytes this shard's part of the heap, from which its budget follows
-    public GroupStateMachine(GroupCoordinatorConfig config, long heapBytes, SharedHeap shared) {
+    public GroupStateMachine(GroupCoordinatorConfig config, long heapBytes, MemoryAccount shared) {
         this.config = config;
         this.memory = new GroupMemory(heapBytes, shared);
     }

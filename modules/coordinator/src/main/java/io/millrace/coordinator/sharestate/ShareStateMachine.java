@@ -20,7 +20,7 @@ import io.millrace.coordinator.sharestate.ShareResponse.Done;
 import io.millrace.coordinator.sharestate.ShareResponse.Found;
 import io.millrace.coordinator.sharestate.ShareResponse.Refused;
 import io.millrace.model.metrics.ClientState;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.statemachine.Decision;
 import io.millrace.model.statemachine.Effect;
 import io.millrace.model.statemachine.StateMachine;
@@ -57,7 +57,7 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
     private static final int BATCH_BUDGET_FACTOR = 4;
 
     private final ShareCoordinatorConfig config;
-    private final SharedHeap shared;
+    private final MemoryAccount shared;
     private final long maxBytes;
     private final long maxBatches;
     private final Map<SharePartition, StoredState> states = new LinkedHashMap<>();
@@ -77,11 +77,11 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
 
     /// Without a budget for the heap.
     public ShareStateMachine(ShareCoordinatorConfig config) {
-        this(config, Long.MAX_VALUE, SharedHeap.UNLIMITED);
+        this(config, Long.MAX_VALUE, MemoryAccount.UNLIMITED);
     }
 
     /// @param heapBytes this shard's part of the heap, from which its budget follows
-    public ShareStateMachine(ShareCoordinatorConfig config, long heapBytes, SharedHeap shared) {
+    public ShareStateMachine(ShareCoordinatorConfig config, long heapBytes, MemoryAccount shared) {
         this.shared = shared;
         this.config = config;
         this.maxBytes = ClientState.SHARE_STATES.budgetBytes(heapBytes);

@@ -19,7 +19,7 @@ import io.millrace.coordinator.txn.TxnRecord.TransactionCompleted;
 import io.millrace.coordinator.txn.TxnRecord.TransactionalIdExpired;
 import io.millrace.coordinator.txn.TxnResponse.Described;
 import io.millrace.model.metrics.ClientState;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.statemachine.Decision;
 import io.millrace.model.statemachine.StateMachine;
 import java.util.HashMap;
@@ -49,7 +49,7 @@ public final class TxnStateMachine implements StateMachine<TxnCommand, TxnRecord
     private static final long PARTITION_BYTES = 120;
 
     private final TxnCoordinatorConfig config;
-    private final SharedHeap shared;
+    private final MemoryAccount shared;
     private final long maxBytes;
     private final LongSupplier firstProducerId;
     private final Map<String, TransactionMetadata> transactions = new LinkedHashMap<>();
@@ -62,13 +62,13 @@ public final class TxnStateMachine implements StateMachine<TxnCommand, TxnRecord
 
     /// Without a budget for the heap.
     public TxnStateMachine(TxnCoordinatorConfig config) {
-        this(config, Long.MAX_VALUE, SharedHeap.UNLIMITED, () -> 0);
+        this(config, Long.MAX_VALUE, MemoryAccount.UNLIMITED, () -> 0);
     }
 
     /// @param heapBytes this shard's part of the heap, from which its budget follows
     /// @param firstProducerId the first that the cluster has issued since its last full outage
     public TxnStateMachine(
-            TxnCoordinatorConfig config, long heapBytes, SharedHeap shared, LongSupplier firstProducerId) {
+            TxnCoordinatorConfig config, long heapBytes, MemoryAccount shared, LongSupplier firstProducerId) {
         this.shared = shared;
         this.firstProducerId = firstProducerId;
         this.config = config;

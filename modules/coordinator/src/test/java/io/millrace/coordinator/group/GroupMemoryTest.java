@@ -19,7 +19,7 @@ import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.Committed;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -83,7 +83,7 @@ class GroupMemoryTest {
     @Test
     void aSuccessorWithASmallerHeapKeepsAllGroups() {
         repeatUntilRefused(i -> commit("g" + i, "t", ""));
-        var successor = new GroupStateMachine(GroupCoordinatorConfig.defaults(), 250_000, SharedHeap.UNLIMITED);
+        var successor = new GroupStateMachine(GroupCoordinatorConfig.defaults(), 250_000, MemoryAccount.UNLIMITED);
         shard.log.forEach(successor::apply);
         assertEquals(shard.stateMachine.size(), successor.size());
         assertTrue(successor.memory().groupsPercent() >= 200);
@@ -188,7 +188,7 @@ class GroupMemoryTest {
 
     @Test
     void whileOtherStateFillsTheHeapOnlyExistingGroupsGoOn() {
-        var heap = new SharedHeap(500_000);
+        var heap = new MemoryAccount(500_000);
         var others = new AtomicLong();
         heap.track(others::get);
         var host = new GroupStateMachineHost(GroupCoordinatorConfig.defaults(), 500_000, heap);

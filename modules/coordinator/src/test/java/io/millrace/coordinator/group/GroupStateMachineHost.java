@@ -15,7 +15,7 @@ import io.millrace.coordinator.group.state.GroupTask;
 import io.millrace.coordinator.group.state.OpaqueBytes;
 import io.millrace.coordinator.group.state.ShareGroupCommand;
 import io.millrace.model.HeapSize;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.statemachine.Effect;
 import io.millrace.model.statemachine.Ephemeral;
 import java.nio.charset.StandardCharsets;
@@ -68,10 +68,10 @@ public final class GroupStateMachineHost {
     }
 
     public GroupStateMachineHost(GroupCoordinatorConfig config, long heapBytes) {
-        this(config, heapBytes, SharedHeap.UNLIMITED);
+        this(config, heapBytes, MemoryAccount.UNLIMITED);
     }
 
-    public GroupStateMachineHost(GroupCoordinatorConfig config, long heapBytes, SharedHeap shared) {
+    public GroupStateMachineHost(GroupCoordinatorConfig config, long heapBytes, MemoryAccount shared) {
         stateMachine = new GroupStateMachine(config, heapBytes, shared);
     }
 

@@ -23,7 +23,7 @@ import io.millrace.coordinator.sharestate.ShareResponse.Found;
 import io.millrace.coordinator.sharestate.ShareResponse.Refused;
 import io.millrace.model.HeapSize;
 import io.millrace.model.OffsetRange;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.statemachine.Effect.Reply;
 import io.millrace.model.statemachine.Effect.RunTask;
 import io.millrace.model.statemachine.Effect.SetTimer;
@@ -191,7 +191,7 @@ class ShareStateMachineTest {
 
     @Test
     void theHeapLimitsTheStates() {
-        machine = new ShareStateMachine(config, 4_000, SharedHeap.UNLIMITED);
+        machine = new ShareStateMachine(config, 4_000, MemoryAccount.UNLIMITED);
         submit(new Initialize(1, FIRST, 0, 0));
         assertEquals(refused(Errors.POLICY_VIOLATION), submit(new Initialize(1, SECOND, 0, 0)));
         assertEquals(DONE, submit(write(FIRST, 0, 0, 0, batch(0, 1, AVAILABLE, 1))));
@@ -356,7 +356,7 @@ class ShareStateMachineTest {
 
     @Test
     void theCapacityIsKnownInAdvanceAndADeletedTopicFreesItAtOnce() {
-        machine = new ShareStateMachine(config, 16 << 20, SharedHeap.UNLIMITED);
+        machine = new ShareStateMachine(config, 16 << 20, MemoryAccount.UNLIMITED);
         submit(new Initialize(1, FIRST, 0, 0));
         assertEquals(DONE, submit(new ShareCommand.CheckCapacity(1, "g1000", 1_500)));
         assertEquals(new Refused(Errors.POLICY_VIOLATION), submit(new ShareCommand.CheckCapacity(1, "g1000", 2_000)));

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.HeapSize;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -172,7 +172,7 @@ class InitProducerIdRulesTest {
 
     @Test
     void withoutMemoryOnlyNewIdsAreRefused() {
-        var small = new TxnStateMachine(TxnCoordinatorConfig.defaults(), 1_000, SharedHeap.UNLIMITED, () -> 0);
+        var small = new TxnStateMachine(TxnCoordinatorConfig.defaults(), 1_000, MemoryAccount.UNLIMITED, () -> 0);
         var known = new TxnCommand.InitProducerId(1, "known", 1_000, ProducerIdAndEpoch.NONE, 1);
         var other = new TxnCommand.InitProducerId(2, "other", 1_000, ProducerIdAndEpoch.NONE, 2);
         small.decide(known, 0).records().forEach(small::apply);

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.ProducerIdRanges;
 import io.millrace.model.statemachine.Effect;
 import io.millrace.model.statemachine.Ephemeral;
@@ -55,7 +55,7 @@ final class TxnStateMachineHost {
 
     private TxnStateMachine newStateMachine() {
         return new TxnStateMachine(
-                TxnCoordinatorConfig.defaults(), Long.MAX_VALUE, SharedHeap.UNLIMITED, firstProducerId::get);
+                TxnCoordinatorConfig.defaults(), Long.MAX_VALUE, MemoryAccount.UNLIMITED, firstProducerId::get);
     }
 
     void onFullOutage() {

@@ -81,7 +81,7 @@ public final class SchemaRecordDecoder implements RecordDecoder {
             var _ = FramedPayload.read(header, data).map(framed -> schemas.apply(framed.id()));
         }
         return LargeRecordLock.get(() -> {
-            long freeBytes = Math.max(HEAP_BYTES / 32, store.sharedHeap().freeBytes());
+            long freeBytes = Math.max(HEAP_BYTES / 32, store.memory().freeBytes());
             return within.apply(Math.min(freeBytes, maxBytes(data, record)));
         });
     }

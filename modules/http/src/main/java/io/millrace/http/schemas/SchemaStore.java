@@ -10,7 +10,7 @@ import io.millrace.config.TopicPolicy;
 import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.PartitionState;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.owner.OwnerChange;
 import io.millrace.registry.SchemaAnswer;
@@ -122,7 +122,7 @@ public final class SchemaStore {
     private final ReentrantLock writeLock = new ReentrantLock();
 
     /// Set while the node starts, and read by requests.
-    private volatile SharedHeap heap = SharedHeap.UNLIMITED;
+    private volatile MemoryAccount heap = MemoryAccount.UNLIMITED;
 
     /// What schemas and settings take. Written by requests, and read by every thread that admits state.
     private volatile long storedBytes;
@@ -161,12 +161,12 @@ public final class SchemaStore {
     }
 
     /// Counts the stored schemas in the limit for all state of the node, and refuses new schemas at that limit.
-    public void countIn(SharedHeap shared) {
+    public void countIn(MemoryAccount shared) {
         heap = shared;
         shared.track(() -> storedBytes);
     }
 
-    SharedHeap sharedHeap() {
+    MemoryAccount memory() {
         return heap;
     }
 

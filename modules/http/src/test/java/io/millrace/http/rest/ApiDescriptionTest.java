@@ -6,7 +6,7 @@ import io.millrace.http.flow.FlowHistory;
 import io.millrace.http.rest.message.RecordCodecs;
 import io.millrace.http.rest.metrics.MetricsSources;
 import io.millrace.http.rest.metrics.SampledMetrics;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ class ApiDescriptionTest {
                     throw new UnsupportedOperationException();
                 },
                 (_, _) -> false,
-                new MetricsSources(NOTHING_MEASURED, (_, _) -> Optional.empty(), SharedHeap.UNLIMITED),
+                new MetricsSources(NOTHING_MEASURED, (_, _) -> Optional.empty(), MemoryAccount.UNLIMITED),
                 new RecordCodecs((_, _, _, _) -> List.of(), (_, _, _, _) -> List.of()),
                 100);
     }

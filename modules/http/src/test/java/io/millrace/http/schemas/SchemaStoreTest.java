@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.http.schemas.SchemasInMemory.Fault;
 import io.millrace.metadata.image.Fork;
 import io.millrace.model.link.MirrorState;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.registry.SchemaRegistry;
 import io.millrace.registry.rest.RegistryAccess;
 import io.millrace.registry.rest.RegistryReply;
@@ -222,7 +222,7 @@ class SchemaStoreTest {
 
     @Test
     void noSchemaIsAddedWhileOtherStateFillsTheHeap() throws InterruptedException {
-        var heap = new SharedHeap(100_000);
+        var heap = new MemoryAccount(100_000);
         var otherBytes = new AtomicLong();
         heap.track(otherBytes::get);
         first.countIn(heap);

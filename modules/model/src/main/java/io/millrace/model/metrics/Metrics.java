@@ -38,8 +38,8 @@ public interface Metrics {
     }
 
     /// Where the kinds of state whose usage these metrics export add up their heap.
-    default SharedHeap sharedHeap() {
-        return SharedHeap.UNLIMITED;
+    default MemoryAccount memory() {
+        return MemoryAccount.UNLIMITED;
     }
 
     /// Removes all metrics of `name` with exactly these labels, such as those of a deleted topic.

@@ -152,14 +152,14 @@ public final class RestApiStartup {
 
     /// @param metrics what this node has measured
     public RestApi restApi(KafkaSessions sessions, PrometheusMetrics metrics, SchemaStore schemas) {
-        schemas.countIn(metrics.sharedHeap());
+        schemas.countIn(metrics.memory());
         metrics.recordFlows(peers.quorum()::image);
         var node = nodeSession("new records", "");
         return new RestApi(
                 sessions,
                 (id, request, timeout) -> node.send(id, Call.of(request).withVersion(NodeFetches.VERSION), timeout),
                 new HttpMembers(peers, loops),
-                new MetricsSources(metrics.samples(), new HttpMetrics(peers, loops.getFirst()), metrics.sharedHeap()),
+                new MetricsSources(metrics.samples(), new HttpMetrics(peers, loops.getFirst()), metrics.memory()),
                 new RecordCodecs(
                         new SchemaRecordEncoder(schemas, accessPolicy), new SchemaRecordDecoder(schemas, accessPolicy)),
                 config.maxHttpRequests());

@@ -127,7 +127,8 @@ public record BrokerRuntime(
             List<Loop> loops, ShardContext context, Quorum quorum, EffectiveConfig configs, Config config) {
         var shards = PartitionTasks.createShards(loops, context);
         var transactions = new TransactionCoordinator(context, shards, config.transactions());
-        var heap = context.metrics().sharedHeap();
+        var heap = context.metrics().memory();
+        heap.export(context.metrics());
         heap.track(() -> PartitionHeapCheck.sharedBytes(quorum.image(), shards));
         var shares = new ShareCoordinator(context, shards, config.shares());
         var delays = new DelayRuntime(context, shards, quorum, configs, config.idGenerator());

@@ -128,9 +128,10 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
                         .nextCount(request.maxRecords(), requests.deliveries().nowNs());
         var options = new AcquireOptions(maxRecords, Math.max(1, request.batchSize()), isRecordLimit);
         var wanted = new AcquireRequest(session, options, allowedBytes, partitions.size(), 0);
-        boolean mayWait = context.reserveMemory(WAITING_BYTES_PER_PARTITION * partitions.size());
+        if (!context.reserveMemory(WAITING_BYTES_PER_PARTITION * partitions.size()))
+            return delay(context, request, List.of());
         return new WaitingShareFetch(context, requests.deliveries(), session.group(), wanted, partitions)
-                .start(mayWait ? request.maxWaitMs() : 0)
+                .start(context.memory().allowedWaitMs(request.maxWaitMs()))
                 .flatMap(outcomes -> delayLastingRefusals(context, request, outcomes));
     }
 

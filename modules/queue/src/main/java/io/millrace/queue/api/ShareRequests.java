@@ -34,7 +34,7 @@ public final class ShareRequests {
         this.deliveries = deliveries;
         int loops = deliveries.shards().all().size();
         var ofLoop = new SessionLimits(Math.ceilDiv(limits.sessions(), loops), limits.partitions() / loops);
-        var memory = new SessionMemory(deliveries.shards().all().getFirst().sharedHeap());
+        var memory = new SessionMemory(deliveries.shards().all().getFirst().memory());
         var lastSessionId = new AtomicLong();
         this.sessionsByLoop = IntStream.range(0, loops)
                 .mapToObj(_ -> new ShareSessions(deliveries, ofLoop, memory, lastSessionId))

@@ -123,8 +123,8 @@ final class WaitingShareFetch {
                     int usedBytes = 0;
                     for (var partition : due) usedBytes += count(partition);
                     // the first batch may be larger
-                    if (usedBytes > reservedBytes) context.addMemory(usedBytes - reservedBytes);
-                    else context.releaseMemory(reservedBytes - usedBytes);
+                    if (usedBytes > reservedBytes) context.memory().add(usedBytes - reservedBytes);
+                    else context.memory().release(reservedBytes - usedBytes);
                     readNext();
                 });
     }

@@ -54,8 +54,7 @@ final class DelayQueues {
     static DueRecordMemory newMemory(Shards shards, ShardContext context) {
         long maxBytes =
                 Math.max(DUE_RECORDS_BYTES, MIN_DUE_RECORDS_BYTES * shards.all().size());
-        return new DueRecordMemory(
-                maxBytes, context.metrics().sharedHeap()::freeBytes, () -> new AtomicLong()::addAndGet);
+        return new DueRecordMemory(maxBytes, context.metrics().memory()::freeBytes, () -> new AtomicLong()::addAndGet);
     }
 
     /// Those that run. Can be called by any thread.

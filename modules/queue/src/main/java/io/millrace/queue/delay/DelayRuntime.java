@@ -47,7 +47,7 @@ public final class DelayRuntime {
         var batches = new DelayBatches(context);
         var writer = new DueBatchWriter(deliveryClients::of, batches, context.metrics());
         var memory = DelayQueues.newMemory(shards, context);
-        this.turns = new LargeBatchTurns(shards, context.metrics().sharedHeap().heapBytes());
+        this.turns = new LargeBatchTurns(shards, context.metrics().memory().heapBytes());
         // without a limit: a stored batch is larger than the producer's batch, which may have been at the limit
         var reader = new RecordRangeReader(
                 new KafkaRecordReader(Integer.MAX_VALUE), new ColdReads(FileTaskRunner.of(context)));

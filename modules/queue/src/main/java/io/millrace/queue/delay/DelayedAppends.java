@@ -136,7 +136,7 @@ public final class DelayedAppends implements PartitionExtension {
                         context.codecs(),
                         config.delayMs(),
                         nowMs,
-                        context.metrics().sharedHeap().heapBytes())
+                        context.metrics().memory().heapBytes())
                 : valid;
     }
 

@@ -1,12 +1,12 @@
 package io.millrace.queue.delivery;
 
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntSupplier;
 
-/// Counts the [PartitionDelivery] objects of a node in its [SharedHeap]. Each takes several times as much as the
-/// stored state of its group. All event loops share it.
+/// Counts the [PartitionDelivery] objects of a node in its [MemoryAccount]. Each takes several times as much as
+/// the stored state of its group. All event loops share it.
 final class DeliveryBudget {
 
     /// The heap of a delivery with a member, a record in flight, and the settings and counters of its group.
@@ -16,12 +16,12 @@ final class DeliveryBudget {
     /// heap. Otherwise the metrics of queues would keep every abandoned share group loaded.
     private static final int IDLE_DIVISOR = 32;
 
-    private final SharedHeap heap;
+    private final MemoryAccount heap;
 
     /// One for each event loop. The other threads may see earlier counts.
     private final List<IntSupplier> counts = new CopyOnWriteArrayList<>();
 
-    DeliveryBudget(SharedHeap heap) {
+    DeliveryBudget(MemoryAccount heap) {
         this.heap = heap;
         heap.track(this::usedBytes);
     }

@@ -4,8 +4,8 @@ import io.millrace.coordinator.delivery.AcknowledgeType;
 import io.millrace.coordinator.delivery.Acknowledgement;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.DeliveryStall;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
-import io.millrace.model.metrics.SharedHeap;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -54,8 +54,8 @@ public final class DeliveryMetrics {
         this.metrics = metrics;
     }
 
-    SharedHeap sharedHeap() {
-        return metrics.sharedHeap();
+    MemoryAccount memory() {
+        return metrics.memory();
     }
 
     /// The counters of a group and a topic. Callers must not keep them.

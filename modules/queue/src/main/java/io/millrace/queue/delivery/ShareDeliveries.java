@@ -21,7 +21,7 @@ public final class ShareDeliveries {
     public ShareDeliveries(Shards shards, DeliveryContext context, DeliveryMetrics metrics, LookaheadMemory memory) {
         this.shards = shards;
         this.context = context;
-        var budget = new DeliveryBudget(metrics.sharedHeap());
+        var budget = new DeliveryBudget(metrics.memory());
         this.byLoop = shards.all().stream()
                 .map(shard -> new PartitionDeliveries(shard, context, metrics, memory, budget))
                 .toList();

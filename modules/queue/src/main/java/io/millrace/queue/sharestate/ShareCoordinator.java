@@ -11,7 +11,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.ClientState;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.LogRecord;
 import io.millrace.queue.delay.DelayedQueries;
 import io.millrace.replica.PerShard;
@@ -147,7 +147,7 @@ public final class ShareCoordinator {
         }
 
         @Override
-        public ShareStateMachine newStateMachine(long heapBytes, SharedHeap shared) {
+        public ShareStateMachine newStateMachine(long heapBytes, MemoryAccount shared) {
             return new ShareStateMachine(config, heapBytes, shared);
         }
 

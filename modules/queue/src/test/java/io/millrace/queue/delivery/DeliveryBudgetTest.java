@@ -7,7 +7,7 @@ import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.HeapSize;
 import io.millrace.model.PartitionId;
 import io.millrace.model.metrics.ClientState;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
 import io.millrace.request.SessionLimits;
 import io.millrace.request.ShardFixture;
@@ -25,10 +25,10 @@ class DeliveryBudgetTest extends DeliveryNodeTest {
     private static final long HEAP_BYTES = 10 * 32 * DeliveryBudget.DELIVERY_BYTES;
     private static final LeaseField.Lease LEASE = new LeaseField.Lease(LeaseField.OF_GROUP, LeaseField.OF_GROUP, false);
 
-    private final SharedHeap heap = new SharedHeap(HEAP_BYTES);
+    private final MemoryAccount heap = new MemoryAccount(HEAP_BYTES);
 
     private void startWithLimit() {
-        metrics.setSharedHeap(heap);
+        metrics.setMemoryAccount(heap);
         start();
         append(3);
     }

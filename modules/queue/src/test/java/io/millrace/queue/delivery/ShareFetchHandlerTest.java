@@ -75,10 +75,10 @@ class ShareFetchHandlerTest extends DeliveryNodeTest {
                 ApiKeys.FETCH, 18, new TestConnection(fixture.loops.getFirst()), new TestFrame(ByteBuffer.allocate(0)));
         append(1);
         assertEquals(List.of("0: 0-0 x1"), a.fetch(0));
-        large.addMemory(2 << 20);
+        large.memory().add(fixture.memory.availableBytes());
         append(1);
         assertEquals(List.of("0: 1-1 x1"), a.fetch());
-        large.releaseMemory();
+        large.memory().release();
     }
 
     @Test

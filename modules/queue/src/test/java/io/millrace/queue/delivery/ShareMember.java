@@ -99,7 +99,7 @@ final class ShareMember {
         var context =
                 fixture.requestContext(ApiKeys.SHARE_FETCH, VERSION, connection, new TestFrame(ByteBuffer.allocate(0)));
         var response = new ShareFetchHandler(requests, 1 << 20).handle(context, request);
-        response.thenAccept(_ -> context.releaseMemory());
+        response.thenAccept(_ -> context.memory().release());
         fixture.runAll();
         return response;
     }

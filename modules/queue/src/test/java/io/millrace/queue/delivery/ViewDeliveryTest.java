@@ -264,19 +264,19 @@ class ViewDeliveryTest {
         append("x.");
         var other = fixture.requestContext(
                 ApiKeys.FETCH, 18, new TestConnection(fixture.loops.getFirst()), new TestFrame(ByteBuffer.allocate(0)));
-        assertTrue(other.reserveMemory(600 << 10));
+        assertTrue(other.reserveMemory(1_500 << 10));
         var refused = a.send(a.request(0));
         fixture.advanceTime(500);
         assertEquals(0, refused.value().responses().size());
         var delayed = b.send(b.request(0));
         assertFalse(delayed.isDone());
-        other.releaseMemory();
+        other.memory().release();
         fixture.advanceTime(20);
         assertEquals(List.of(0L), offsets(delayed));
         var waiting = b.send(b.request());
         assertFalse(waiting.isDone());
-        assertTrue(other.reserveMemory(1_000 << 10), "a request that waits needs little");
-        other.releaseMemory();
+        assertTrue(other.reserveMemory(2_000 << 10), "a request that waits needs little");
+        other.memory().release();
         fixture.advanceTime(500);
         assertTrue(waiting.isDone());
     }
@@ -287,11 +287,11 @@ class ViewDeliveryTest {
         var connection = new TestConnection(fixture.loops.getFirst());
         var large = fixture.requestContext(ApiKeys.FETCH, 18, connection, new TestFrame(ByteBuffer.allocate(0)));
         var other = fixture.requestContext(ApiKeys.FETCH, 18, connection, new TestFrame(ByteBuffer.allocate(0)));
-        large.addMemory(2 << 20);
+        large.memory().add(4 << 20);
         assertFalse(other.reserveMemory(1));
-        large.releaseMemory();
+        large.memory().release();
         assertTrue(other.reserveMemory(1));
-        other.releaseMemory();
+        other.memory().release();
     }
 
     /// Batches of all codecs and sizes, of which the view shows nothing, some records or all. Members release some

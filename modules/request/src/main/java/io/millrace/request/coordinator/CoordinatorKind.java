@@ -3,7 +3,7 @@ package io.millrace.request.coordinator;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.model.PartitionId;
 import io.millrace.model.metrics.ClientState;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.statemachine.StateMachine;
 import io.millrace.replica.Shard;
@@ -33,7 +33,7 @@ public interface CoordinatorKind<M extends StateMachine<C, R, A>, C, R, A> {
     /// Creates an empty state machine.
     ///
     /// @param heapBytes its part of the heap, from which its budgets follow
-    M newStateMachine(long heapBytes, SharedHeap shared);
+    M newStateMachine(long heapBytes, MemoryAccount shared);
 
     /// A budget of a state machine.
     ///

@@ -1,8 +1,8 @@
 package io.millrace.request.coordinator;
 
 import io.millrace.model.metrics.ClientState;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
-import io.millrace.model.metrics.SharedHeap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,7 +25,7 @@ final class CoordinatorMemory<M> {
     private static final long MIN_PART_BYTES = 2 << 20;
 
     private final List<CoordinatorKind.Budget<M>> budgets;
-    private final SharedHeap shared;
+    private final MemoryAccount shared;
     private final Set<M> stateMachines = ConcurrentHashMap.newKeySet();
     private final Set<ClientState> reported = ConcurrentHashMap.newKeySet();
 
@@ -34,7 +34,7 @@ final class CoordinatorMemory<M> {
 
     CoordinatorMemory(List<CoordinatorKind.Budget<M>> budgets, Metrics metrics) {
         this.budgets = budgets;
-        this.shared = metrics.sharedHeap();
+        this.shared = metrics.memory();
         for (var budget : budgets)
             budget.kind()
                     .exportUsage(
@@ -58,7 +58,7 @@ final class CoordinatorMemory<M> {
     }
 
     /// Creates the state machine for one of so many partitions, and counts it until [#release].
-    M allocate(int partitions, BiFunction<Long, SharedHeap, M> factory) {
+    M allocate(int partitions, BiFunction<Long, MemoryAccount, M> factory) {
         this.partitions = partitions;
         var stateMachine =
                 factory.apply(Math.max(MIN_PART_BYTES, Runtime.getRuntime().maxMemory() / partitions), shared);

@@ -21,8 +21,8 @@ import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.NodeRoles;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
-import io.millrace.model.metrics.SharedHeap;
 import io.millrace.net.Loop;
 import io.millrace.node.cluster.ClusterPeers;
 import io.millrace.node.partition.BrokerRuntime;
@@ -368,7 +368,7 @@ final class ClusterNode {
                             new KafkaBatchFilter(reader),
                             new RecordScannerPool(KafkaBatchDecompressor::new)),
                     host.clock(),
-                    new HeapOnlyMetrics(new SharedHeap(heapBytes)),
+                    new HeapOnlyMetrics(new MemoryAccount(heapBytes)),
                     configs::topicValues,
                     configs::serverValues,
                     new ClusterPeers(

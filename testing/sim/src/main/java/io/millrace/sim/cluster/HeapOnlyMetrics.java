@@ -1,11 +1,11 @@
 package io.millrace.sim.cluster;
 
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
-import io.millrace.model.metrics.SharedHeap;
 import java.util.function.LongSupplier;
 
 /// Gives a simulated node a limit for its heap, and discards its metrics.
-record HeapOnlyMetrics(SharedHeap sharedHeap) implements Metrics {
+record HeapOnlyMetrics(MemoryAccount memory) implements Metrics {
 
     @Override
     public Counter counter(String name, String help, String... labels) {

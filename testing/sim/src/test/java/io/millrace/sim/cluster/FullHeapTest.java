@@ -37,7 +37,7 @@ class FullHeapTest {
         cluster.killAll();
         cluster.restart();
         for (int node = 1; node <= 3; node++)
-            cluster.site.shard(node, id(0)).sharedHeap().track(stateBytes::get);
+            cluster.site.shard(node, id(0)).memory().track(stateBytes::get);
         sites.runFor(10_000);
     }
 

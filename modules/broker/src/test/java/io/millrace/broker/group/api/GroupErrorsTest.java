@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.millrace.broker.group.FirstOffsetsTest;
 import io.millrace.broker.group.InMemoryGroupCoordinator;
 import io.millrace.broker.group.InMemoryStartOffsets;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.replica.Shard;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.ApiMetrics;
@@ -47,14 +48,10 @@ class GroupErrorsTest {
             ApiKeys api, int version, ApiHandler<Q, A> handler, Q request) {
         var bytes = ByteBuffer.allocate(0);
         var asked = new Request(api, (short) version, 1, "app", bytes);
-        var memory = new RequestMemory(Long.MAX_VALUE, metrics);
+        var connection = new TestConnection(shard.loop());
+        var memory = new RequestMemory(MemoryAccount.UNLIMITED, MemoryAccount.Purpose.REQUEST, connection);
         var context = new RequestContext(
-                asked,
-                new TestConnection(shard.loop()),
-                shard,
-                new TestFrame(bytes),
-                new ApiMetrics(metrics, api),
-                memory);
+                asked, connection, shard, new TestFrame(bytes), new ApiMetrics(metrics, api), memory);
         TestRequests.encoded(handler.handle(context, request), version);
     }
 

@@ -12,7 +12,7 @@ import io.millrace.client.read.Wakeup;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -46,12 +46,12 @@ public final class GroupMembers {
         }
     }
 
-    private final SharedHeap heap;
+    private final MemoryAccount heap;
     private final NewRecords newRecords;
     private final OtherNodes otherNodes;
     private final Map<MemberKey, Entry> members = new HashMap<>();
 
-    public GroupMembers(NewRecords newRecords, OtherNodes otherNodes, SharedHeap heap) {
+    public GroupMembers(NewRecords newRecords, OtherNodes otherNodes, MemoryAccount heap) {
         this.heap = heap;
         heap.track(this::usedBytes);
         this.newRecords = newRecords;

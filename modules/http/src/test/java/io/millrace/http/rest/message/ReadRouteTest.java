@@ -12,7 +12,7 @@ import io.millrace.client.read.TopicInMemory;
 import io.millrace.http.rest.group.GroupMembers;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +29,7 @@ final class ReadRouteTest {
         var newRecords = new NewRecords((_, _, _) -> new FetchResponseData(), new Semaphore(10));
         var route = new ReadRoute(
                 newRecords,
-                new GroupMembers(newRecords, (_, _) -> false, SharedHeap.UNLIMITED),
+                new GroupMembers(newRecords, (_, _) -> false, MemoryAccount.UNLIMITED),
                 (_, part, _, data) -> data.stream()
                         .map(each -> Optional.ofNullable(each.bytesOf(part))
                                 .map(bytes -> "decoded " + UTF_8.decode(bytes.duplicate())))

@@ -10,7 +10,7 @@ import io.millrace.client.share.ReceiveOptions;
 import io.millrace.client.share.ShareClient;
 import io.millrace.link.bridge.flow.OutboundFlow;
 import io.millrace.link.bridge.message.AmqpMessage;
-import io.millrace.model.metrics.SharedHeap;
+import io.millrace.model.metrics.MemoryAccount;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +35,7 @@ final class ShareSource implements OutboundFlow.Source {
 
     private final KafkaSession kafka;
     private final String group;
-    private final ShareClient client = new ShareClient(new Semaphore(1), SharedHeap.UNLIMITED);
+    private final ShareClient client = new ShareClient(new Semaphore(1), MemoryAccount.UNLIMITED);
     private final Set<Receipt> held = ConcurrentHashMap.newKeySet();
     private Set<String> topics = Set.of();
 

@@ -1,0 +1,135 @@
+package io.millrace.model.metrics;
+
+import io.millrace.model.metrics.MemoryAccount.Purpose;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/// The bytes that one piece of work has taken from the [MemoryAccount]. It grows before the work allocates, and is
+/// released when the objects are garbage. One thread at a time uses it.
+///
+/// Work that waits should hold little meanwhile, and waits only for a limited time. Otherwise two reservations
+/// could wait for each other.
+public final class Reservation implements AutoCloseable {
+
+    private static final Runnable NOT_WAITING = () -> {};
+
+    private final MemoryAccount account;
+    private final Purpose purpose;
+    private long bytes;
+
+    /// The part of `bytes` that also counts as [Purpose#OPTIONAL], after [#tryKeep].
+    private long keptBytes;
+
+    private long awaitedBytes;
+    private Runnable onGranted = NOT_WAITING;
+
+    Reservation(MemoryAccount account, Purpose purpose) {
+        this.account = account;
+        this.purpose = purpose;
+    }
+
+    /// Takes `added` more bytes if they are free. Never waits.
+    public boolean tryGrow(long added) {
+        if (added == 0) return true;
+        if (!account.tryCharge(purpose, added, bytes + added)) return false;
+        bytes += added;
+        return true;
+    }
+
+    /// Blocks until it has `added` more bytes. Not for event loops.
+    ///
+    /// @return false after the timeout, and at once if the bytes [cannot be had][#canGrow]
+    public boolean growWithin(long added, Duration timeout) throws InterruptedException {
+        if (tryGrow(added)) return true;
+        if (!canGrow(added)) return false;
+        var granted = new CountDownLatch(1);
+        startWaiting(added, granted::countDown);
+        try {
+            var _ = granted.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            if (stopWaiting()) shrink(added);
+            throw e;
+        }
+        return stopWaiting();
+    }
+
+    /// Whether the account could give so many more bytes if other work ended.
+    public boolean canGrow(long added) {
+        return added <= account.maxReservationBytes() - bytes;
+    }
+
+    /// Whether the owner may keep its bytes for long, for example to wait for records. They then count as
+    /// [Purpose#OPTIONAL] until they are released.
+    public boolean tryKeep() {
+        if (purpose != Purpose.REQUEST) return true;
+        if (!account.tryKeep(bytes - keptBytes, bytes)) return false;
+        keptBytes = bytes;
+        return true;
+    }
+
+    /// Queues for `added` more bytes. Until [#stopWaiting], only [#close] may be called.
+    ///
+    /// @param listener runs once when the bytes are granted, on any thread, and possibly before this method
+    ///                 returns
+    public void startWaiting(long added, Runnable listener) {
+        assert !isWaiting() : "already waiting for " + awaitedBytes;
+        awaitedBytes = added;
+        onGranted = listener;
+        account.enqueue(this);
+    }
+
+    /// Leaves the queue, and returns whether the reservation has got the bytes that it waited for.
+    public boolean stopWaiting() {
+        if (!isWaiting()) return false;
+        boolean isGranted = !account.dequeue(this);
+        if (isGranted) bytes += awaitedBytes;
+        onGranted = NOT_WAITING;
+        return isGranted;
+    }
+
+    private boolean isWaiting() {
+        return onGranted != NOT_WAITING;
+    }
+
+    /// Holds exactly `total` bytes from now on, even if they are not free. For objects that exist already: other
+    /// work then waits until they are released.
+    public void resize(long total) {
+        long added = total - bytes;
+        bytes = total;
+        if (total < keptBytes) {
+            account.releaseKept(keptBytes - total);
+            keptBytes = total;
+        }
+        account.add(purpose, added);
+    }
+
+    /// Releases so many bytes, or all if it has fewer.
+    public void shrink(long released) {
+        resize(Math.max(0, bytes - released));
+    }
+
+    /// The bytes that it holds.
+    public long bytes() {
+        return bytes;
+    }
+
+    /// Releases all bytes. It may grow again afterwards.
+    @Override
+    public void close() {
+        var _ = stopWaiting();
+        resize(0);
+    }
+
+    Purpose purpose() {
+        return purpose;
+    }
+
+    long awaitedBytes() {
+        return awaitedBytes;
+    }
+
+    Runnable onGranted() {
+        return onGranted;
+    }
+}
