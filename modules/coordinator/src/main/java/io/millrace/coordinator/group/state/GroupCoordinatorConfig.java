@@ -69,8 +69,7 @@ public record GroupCoordinatorConfig(
     /// @param maxMetadataChars of one committed offset (`offset.metadata.max.bytes`, counted in chars)
     /// @param maxStoredBytes   of the record of one member, or of a topology
     /// @param maxGroups        on one shard
-    /// @param maxClassicBytes  of the metadata that all members of a classic group have sent, for all their
-    protocols
+    /// @param maxClassicBytes  of the metadata of all members of a classic group, for all their protocols
     public record Sizes(int maxMembers, int maxMetadataChars, int maxStoredBytes, int maxGroups, int maxClassicBytes) {
 
         /// The record of such a group still fits into a frame between nodes, and into a response for librdkafka.
@@ -91,9 +90,8 @@ public record GroupCoordinatorConfig(
             return Math.clamp(heapBytes / HEAP_PER_CLASSIC_BYTE, MIN_CLASSIC_BYTES, MAX_CLASSIC_BYTES);
         }
 
-        /// The limit of a classic group's record. It leaves room for assignments that repeat all subscriptions. So a
-        /// group that grows is refused in JoinGroup: librdkafka retries an error of SyncGroup without reporting
-        it.
+        /// The limit of a classic group's record. It leaves room for assignments that repeat all subscriptions.
+        /// So a group that grows is refused in JoinGroup: librdkafka does not report an error of SyncGroup.
         public long maxClassicRecordBytes() {
             return 5L * maxClassicBytes / 2;
         }
