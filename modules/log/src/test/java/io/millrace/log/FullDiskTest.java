@@ -12,11 +12,16 @@ import io.millrace.disk.DiskFullException;
 import io.millrace.disk.ForwardingDisk;
 import io.millrace.disk.ManualFileIoExecutor;
 import io.millrace.log.directory.LogOpenResult;
+import io.millrace.log.index.AbortedTransaction;
 import io.millrace.log.index.OffsetIndex;
 import io.millrace.logdir.OffsetCheckpoints;
 import io.millrace.logdir.commit.GroupCommitConfig;
 import io.millrace.model.Seeds;
+import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -132,6 +137,70 @@ class FullDiskTest {
             assertArrayEquals(bytes, all(rig.open()), "after " + batches);
             assertEquals(batches + 150, sizesIn(rig.log(), batches + 150).size());
         }
+    }
+
+    /// The log has aborted transactions, and segments after its recovery point. Another program takes at once
+    /// whatever space recovery frees.
+    @ParameterizedTest
+    @CsvSource({"nothing", ".index", ".timeindex", ".snapshot"})
+    void aLogCanBeReadAndDeletedWhileNoFileCanGrow(String lostFiles) throws IOException {
+        for (int seed = 0; seed < 60; seed++) {
+            var what = "seed " + seed;
+            var rig = new LogFixture("segment.bytes", "3000", "index.interval.bytes", "100");
+            appendTransactions(rig, rig.open(), new Random(seed));
+            var bytes = all(rig.log());
+            var aborted = ReadCommittedResult.abortedIn(rig.log());
+            rig.disk.setCapacity(1);
+            assertThrows(DiskFullException.class, () -> append(rig.log(), 1, 200), what);
+            rig.log().close();
+            deleteFiles(rig, lostFiles);
+
+            if (rig.openLog() instanceof LogOpenResult.Failed(var cause)) throw new AssertionError(what, cause);
+            assertArrayEquals(bytes, all(rig.log()), what);
+            assertEquals(aborted, ReadCommittedResult.abortedIn(rig.log()), what);
+            assertEquals(1, rig.log().producers().activeProducers().size(), what);
+            if (seed % 2 == 0) assertDeletable(rig, what);
+            else assertIntactAfterARestart(rig, bytes, aborted, what);
+        }
+    }
+
+    private static void assertDeletable(LogFixture rig, String what) throws IOException {
+        rig.logDirectory().delete(LogFixture.TOPIC_ID, LogFixture.TOPIC, 0);
+        for (int i = 0; i < 3; i++) rig.work.runEverything();
+        for (var name : rig.disk.list(rig.dir))
+            if (name.startsWith("orders-0")) assertEquals(List.of(), rig.disk.list(rig.dir.resolve(name)), what);
+    }
+
+    private static void assertIntactAfterARestart(
+            LogFixture rig, byte[] bytes, List<AbortedTransaction> aborted, String what) throws IOException {
+        rig.disk.setCapacity(PLENTY);
+        rig.work.runEverything();
+        rig.close();
+        assertArrayEquals(bytes, all(rig.open()), what);
+        assertEquals(aborted, ReadCommittedResult.abortedIn(rig.log()), what);
+        assertEquals(1, rig.log().producers().activeProducers().size(), what);
+    }
+
+    private static void deleteFiles(LogFixture rig, String suffix) throws IOException {
+        var dir = rig.dir.resolve("orders-0");
+        for (var name : rig.disk.list(dir)) if (name.endsWith(suffix)) rig.disk.delete(dir.resolve(name));
+    }
+
+    private static void appendTransactions(LogFixture rig, Log log, Random random) throws IOException {
+        int sequence = 0;
+        for (int step = random.nextInt(60); step >= 0; step--) {
+            var batch = new BatchBuilder().producer(7, (short) 0, sequence++).transactional();
+            log.append(
+                    new RecordBatch(
+                            batch.add(LogRecord.of(step, null, ByteBuffer.allocate(200)))
+                                    .build(),
+                            0),
+                    1);
+            if (random.nextInt(3) == 0) log.append(CompactionFixture.marker(7, random.nextBoolean()), 1);
+            log.write();
+            if (random.nextInt(20) == 0) rig.work.runEverything();
+        }
+        rig.work.runCommits();
     }
 
     /// Lookups in a gap would read all its batches, for as long as the segment exists.

@@ -60,8 +60,9 @@ public final class TransactionIndex {
         this.path = path;
     }
 
-    /// Loads the entries with markers before `endOffset`, and removes the rest from the file. False when the
-    /// file is invalid and has to be rebuilt.
+    /// Loads the entries with markers before `endOffset`. The rest stays in the file until [#removeLaterEntries],
+    /// so that adding these entries again needs no free space. False when the file is invalid and has to be
+    /// rebuilt.
     public boolean load(long baseOffset, long endOffset) throws IOException {
         clear();
         if (!disk.exists(path())) return true;
@@ -80,8 +81,14 @@ public final class TransactionIndex {
                 lastOffset = entry.lastOffset();
             }
         }
-        truncateFile();
         return true;
+    }
+
+    /// Removes from the file what was neither loaded nor added.
+    public void removeLaterEntries() throws IOException {
+        if (!disk.exists(path())) return;
+        truncateFile();
+        if (count == 0) disk.delete(path());
     }
 
     private static boolean isValid(AbortedTransaction entry, long lastOffset) {

@@ -1,6 +1,7 @@
 package io.millrace.log.producer;
 
 import io.millrace.disk.AtomicTextFile;
+import io.millrace.disk.DiskFullException;
 import io.millrace.log.segment.Segment;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
@@ -128,6 +129,23 @@ public final class ProducerSnapshots {
     /// Writes a snapshot at `offset`, unless it exists.
     public void writeIfMissing(ProducerStateTable producers, long offset) throws IOException {
         if (!hasSnapshotAt(offset)) write(producers, offset);
+    }
+
+    /// Like [#rebuild], unless the snapshot exists.
+    public void rebuildIfMissing(ProducerStateTable producers, long offset) throws IOException {
+        if (!hasSnapshotAt(offset)) rebuild(producers, offset);
+    }
+
+    /// Like [#write], but leaves no snapshot on a full disk: consumers and retention need the log now. [#restore]
+    /// then begins at an earlier snapshot, or with the first segment.
+    public void rebuild(ProducerStateTable producers, long offset) throws IOException {
+        try {
+            write(producers, offset);
+        } catch (DiskFullException e) {
+            LOG.debug("there is no space for {}", file(partitionDir, offset), e);
+            delete(offset);
+            offsets.remove(offset);
+        }
     }
 
     /// Writes a snapshot at `offset`, or replaces it.

@@ -157,10 +157,10 @@ public final class LogRecovery {
             // a gap are dropped
             if (partitionDir.checkpoints().writtenStartOffset(partitionDir.name()) < start)
                 partitionDir.checkpoints().write();
-            segments.getLast().closeForAppends();
+            segments.getLast().closeRecovered();
             segments.add(createSegment(start));
             restoreProducersAfterGap(segments.size() - 1);
-            snapshots.writeIfMissing(producerStates, start);
+            snapshots.rebuildIfMissing(producerStates, start);
         } else if (recoveryPoint < start && start == endOffset() && snapshots.hasSnapshotAt(start)) {
             restoreProducersAtEnd();
         }
@@ -245,9 +245,9 @@ public final class LogRecovery {
         quarantineMissing(endOffset(), durablePoint);
         // retention would take an empty segment for one before the start offset
         segments.getLast().extendTo(durablePoint);
-        segments.getLast().closeForAppends();
+        segments.getLast().closeRecovered();
         segments.add(createSegment(durablePoint));
-        snapshots.writeIfMissing(producerStates, durablePoint);
+        snapshots.rebuildIfMissing(producerStates, durablePoint);
     }
 
     private void quarantineMissing(long first, long end) throws IOException {
@@ -306,7 +306,7 @@ public final class LogRecovery {
         epochs.continueFrom(recoveryPoint);
         // there are no producers before offset 0, and a full disk would have no space to say so
         if (recoveryPoint > 0 && segments.get(first).baseOffset() == recoveryPoint)
-            snapshots.writeIfMissing(producerStates, recoveryPoint);
+            snapshots.rebuildIfMissing(producerStates, recoveryPoint);
         for (int i = first; i < segments.size(); i++) {
             boolean isWhole = scanSegment(
                     segments.get(i),
@@ -319,11 +319,11 @@ public final class LogRecovery {
             if (isGap && next > startOffset) {
                 deleteAfter(i);
             } else {
-                segments.get(i).closeForAppends();
+                segments.get(i).closeRecovered();
                 segments.get(i).files().close();
                 if (!isGap) segments.get(i).extendTo(next);
                 if (isGap) restoreProducersAfterGap(i + 1);
-                else snapshots.write(producerStates, segments.get(i).endOffset());
+                else snapshots.rebuild(producerStates, segments.get(i).endOffset());
             }
         }
         segments.getLast().openForAppends();
@@ -384,7 +384,7 @@ public final class LogRecovery {
         BatchHeaderReplay.replay(segments, from, recoveryPoint, (segment, batch) -> {
             if (batch.baseOffset() < from) return;
             if (batch.baseOffset() == segment.baseOffset() && segment.baseOffset() > 0)
-                snapshots.writeIfMissing(producerStates, segment.baseOffset());
+                snapshots.rebuildIfMissing(producerStates, segment.baseOffset());
             producerStates.onAppended(batch, segment.lastAppendNs());
         });
     }
@@ -399,6 +399,7 @@ public final class LogRecovery {
             if (aborted != null) segment.transactionIndex().add(aborted);
             epochs.add(segment, batch);
         });
+        segment.transactionIndex().removeLaterEntries();
         if (problem.isEmpty()) {
             if (segment.endOffset() > recoveryPoint || (isReindexed && segment.offsetIndexBytes() > 0))
                 segment.finishRebuiltIndexes();

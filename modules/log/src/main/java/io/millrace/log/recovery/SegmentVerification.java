@@ -41,7 +41,10 @@ final class SegmentVerification {
         long recordsEnd = isAdopted || isIntact ? end : reindex(segment);
         if (isIntact && times.readLastOffset() == end - 1 && times.lastTimestampMs() > 0)
             segment.finalMaxTimestamp().set(times.lastTimestampMs());
-        if (!isAdopted || transactions.mayExist()) transactions.loadAborted(segment, end, entry);
+        if (!isAdopted || transactions.mayExist()) {
+            transactions.loadAborted(segment, end, entry);
+            segment.transactionIndex().removeLaterEntries();
+        }
         if (isAdopted) epochs.adopt(segment, end);
         else epochs.restore(segment, end, entry);
         segment.files().close();
@@ -81,7 +84,7 @@ final class SegmentVerification {
                     segment.baseOffset(),
                     "%s is corrupt at position %d: %s".formatted(segment, segment.sizeBytes(), problem));
         long recordsEnd = segment.endOffset();
-        segment.closeForAppends();
+        segment.closeRecovered();
         segment.extendTo(end);
         return recordsEnd;
     }

@@ -66,7 +66,7 @@ final class TransactionRecovery {
         return hasMarker[0];
     }
 
-    /// Looks for signs of transactions, and deletes the indexes that have nothing before the recovery point.
+    /// Looks for signs of transactions, and deletes the indexes that have no segment.
     ///
     /// @param producers their state at the recovery point
     void findIndexes(List<String> files, ProducerStateTable producers) throws IOException {
@@ -76,8 +76,7 @@ final class TransactionRecovery {
             var base = LogFileNames.parseOffset(name, LogFileNames.TRANSACTION_INDEX_SUFFIX);
             if (base.isEmpty()) continue;
             mayExist = true;
-            boolean isNeeded = base.getAsLong() <= recoveryPoint && bases.contains(base.getAsLong());
-            if (!isNeeded) partitionDir.disk().delete(partitionDir.file(name));
+            if (!bases.contains(base.getAsLong())) partitionDir.disk().delete(partitionDir.file(name));
         }
     }
 

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// 3. Index files are never trusted: they are checked before their first use, and rebuilt from the batches when
 ///    they are missing, too short or wrong.
 /// 4. A closed segment has no index entries, positions or file names in memory: a node keeps 100,000 of them.
+///    Only a recovery on a full disk leaves index entries there.
 public final class Segment {
 
     /// How long appended bytes are certainly in memory as they were written. Later they may have been read from the
@@ -282,6 +283,18 @@ public final class Segment {
     public void closeForAppends() throws IOException {
         if (sizeBytes > 0) timeIndex.add(maxTimestampMs, maxTimestampOffset);
         finishIndexes();
+        onClosedForAppends();
+    }
+
+    /// The same during a recovery, which a full disk must not stop: see [#finishRebuiltIndexes].
+    public void closeRecovered() throws IOException {
+        if (timeIndex.isTailFull() && !writeIndexes()) timeIndex.enlargeTailIfFull();
+        if (sizeBytes > 0) timeIndex.add(maxTimestampMs, maxTimestampOffset);
+        finishRebuiltIndexes();
+        onClosedForAppends();
+    }
+
+    private void onClosedForAppends() {
         transactionIndex.close();
         recentBatches.clear();
         files.closeForAppends();
