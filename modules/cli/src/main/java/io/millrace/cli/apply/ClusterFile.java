@@ -1,5 +1,11 @@
 package io.millrace.cli.apply;
 
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.json.Json;
@@ -37,6 +43,17 @@ final class ClusterFile {
 
     /// Enough for every topic of a large cluster to share its settings.
     private static final int MAX_ALIASES = 20_000;
+
+    /// Of a file in which each alias is replaced by what it names: 10,000 topics with 200 settings each.
+    private static final long MAX_VALUES = 5_000_000;
+
+    /// A long text counts as a further value for so many characters.
+    private static final int CHARACTERS_PER_VALUE = 64;
+
+    /// A list or mapping whose end has not been read.
+    ///
+    /// @param valuesBefore how many values the file has before it
+    private record Open(Optional<Anchor> anchor, long valuesBefore) {}
 
     private ClusterFile() {}
 
@@ -84,12 +101,7 @@ final class ClusterFile {
                 .setBufferSize(text.length() + 1)
                 .setMaxAliasesForCollections(MAX_ALIASES)
                 .build();
-        int depth = 0;
-        for (var event : new Parse(settings).parseString(text)) {
-            if (event instanceof CollectionStartEvent) depth++;
-            if (event instanceof CollectionEndEvent) depth--;
-            if (depth > MAX_DEPTH) throw invalid(file, event.getStartMark(), "this is nested too deeply");
-        }
+        checkSize(file, new Parse(settings).parseString(text));
         Entry top = null;
         for (var document : new Compose(settings).composeAllFromString(text)) {
             if (document.getTag().equals(Tag.NULL)) continue;
@@ -102,6 +114,47 @@ final class ClusterFile {
         }
         if (top == null) throw CommandException.usage(file + " is empty", "to begin with what exists: millrace export");
         return top;
+    }
+
+    /// The library would merge an anchor into itself for ever, and anchors that repeat each other grow exponentially.
+    private static void checkSize(Path file, Iterable<Event> events) throws CommandException {
+        var open = new ArrayDeque<Open>();
+        var sizes = new HashMap<Anchor, Long>();
+        long values = 0;
+        for (var event : events) {
+            switch (event) {
+                case CollectionStartEvent start -> {
+                    open.push(new Open(start.getAnchor(), values++));
+                    start.getAnchor().ifPresent(sizes::remove);
+                }
+                case CollectionEndEvent _ -> {
+                    var closed = open.pop();
+                    if (closed.anchor().isPresent())
+                        sizes.putIfAbsent(closed.anchor().get(), values - closed.valuesBefore());
+                }
+                case ScalarEvent scalar -> {
+                    long size = 1L + scalar.getValue().length() / CHARACTERS_PER_VALUE;
+                    scalar.getAnchor().ifPresent(anchor -> sizes.put(anchor, size));
+                    values += size;
+                }
+                case AliasEvent alias -> {
+                    if (!sizes.containsKey(alias.getAlias())
+                            && open.stream().anyMatch(each -> each.anchor().equals(alias.getAnchor())))
+                        throw invalid(
+                                file,
+                                event.getStartMark(),
+                                "*%s is inside of &%1$s; name another anchor".formatted(alias.getAlias()));
+                    values += sizes.getOrDefault(alias.getAlias(), 0L);
+                }
+                default -> {}
+            }
+            if (open.size() > MAX_DEPTH) throw invalid(file, event.getStartMark(), "this is nested too deeply");
+            if (values > MAX_VALUES)
+                throw invalid(
+                        file,
+                        event.getStartMark(),
+                        "with its aliases, the file has more than %d values; split it".formatted(MAX_VALUES));
+        }
     }
 
     private static CommandException invalid(Path file, Optional<Mark> mark, String problem) {

@@ -40,6 +40,24 @@ class ClusterFileTest {
                 read(text.getBytes(encoding)).entries("topics").getFirst().required("name"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a: &a\n  <<: *a\n", "a: &a\n  b: {<<: [*a]}\n", "x: &a {}\na: &a {<<: *a}\n"})
+    void anAnchorCannotContainItself(String text) {
+        var refusal = assertThrows(CommandException.class, () -> read(text));
+
+        assertEquals("c.yaml, line 2: *a is inside of &a; name another anchor", refusal.getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a%d: &a%1$d [*a%d, *a%2$d]\n", "a%d: &a%1$d {<<: [*a%d, *a%2$d]}\n"})
+    void anchorsThatDoubleEachOtherAreRefused(String line) {
+        var text = new StringBuilder("a0: &a0 {b: c}\n");
+        for (int i = 1; i < 60; i++) text.append(line.formatted(i, i - 1));
+
+        var message = String.valueOf(assertThrows(CommandException.class, () -> read(text.toString())).getMessage());
+        assertTrue(message.contains("with its aliases, the file has more than"), message);
+    }
+
     @Test
     void valuesStayAsTheyAreWritten() throws Exception {
         var config = read("config: {a: no, b: 007, c: 1.10, d: [compact, delete], e: 1e3}")
