@@ -1,11 +1,5 @@
 package io.millrace.cli.apply;
 
-import java.util.ArrayDeque;
-import java.util.HashMap;
-import org.snakeyaml.engine.v2.common.Anchor;
-import org.snakeyaml.engine.v2.events.Event;
-import org.snakeyaml.engine.v2.events.AliasEvent;
-import org.snakeyaml.engine.v2.events.ScalarEvent;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.json.Json;
@@ -13,6 +7,8 @@ import io.millrace.model.UserText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +19,13 @@ import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.common.Anchor;
 import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
@@ -116,7 +116,8 @@ final class ClusterFile {
         return top;
     }
 
-    /// The library would merge an anchor into itself for ever, and anchors that repeat each other grow exponentially.
+    /// The library would merge an anchor into itself for ever, and anchors that repeat each other grow
+    /// exponentially.
     private static void checkSize(Path file, Iterable<Event> events) throws CommandException {
         var open = new ArrayDeque<Open>();
         var sizes = new HashMap<Anchor, Long>();

@@ -54,7 +54,8 @@ class ClusterFileTest {
         var text = new StringBuilder("a0: &a0 {b: c}\n");
         for (int i = 1; i < 60; i++) text.append(line.formatted(i, i - 1));
 
-        var message = String.valueOf(assertThrows(CommandException.class, () -> read(text.toString())).getMessage());
+        var message = String.valueOf(assertThrows(CommandException.class, () -> read(text.toString()))
+                .getMessage());
         assertTrue(message.contains("with its aliases, the file has more than"), message);
     }
 

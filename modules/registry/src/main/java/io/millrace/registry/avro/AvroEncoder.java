@@ -45,6 +45,7 @@ final class AvroEncoder {
     private static final Pattern UUID_TEXT = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final FieldPath path;
+    private final AvroDefaults defaults = new AvroDefaults();
 
     private AvroEncoder(FieldPath path) {
         this.path = path;
@@ -281,6 +282,7 @@ final class AvroEncoder {
     private @Nullable Object defaultValue(Schema.Field field) {
         path.enter(field.name());
         if (!field.hasDefaultValue()) throw path.malformed("is missing, and has no default value");
+        if (!defaults.add(field)) throw path.malformed("is missing, and the record has too many default values");
         try {
             return GenericData.get().getDefaultValue(field);
         } catch (AvroRuntimeException e) { // old schemas may have wrong ones

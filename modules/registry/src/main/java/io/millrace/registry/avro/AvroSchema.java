@@ -11,21 +11,14 @@ import io.millrace.registry.schema.ParsedSchema;
 import io.millrace.registry.schema.PayloadReader;
 import io.millrace.registry.schema.SchemaSource;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
-import org.apache.avro.SchemaCompatibility;
-import org.apache.avro.SchemaCompatibility.Incompatibility;
 import org.jspecify.annotations.Nullable;
 
 /// An Avro schema.
 public final class AvroSchema implements ParsedSchema {
-
-    /// A union of some 300 types has this many pairs.
-    private static final long MAX_COMPARISONS = 100_000;
 
     private final Schema schema;
     private final String canonicalText;
@@ -41,10 +34,8 @@ public final class AvroSchema implements ParsedSchema {
     public static ParseResult parse(SchemaSource source) {
         try {
             JsonValues.parseCommented(source.text()); // limits the depth before the library recurses
-            var parser =
-                    new Schema.Parser(source.isNew() ? NameValidator.STRICT_VALIDATOR : NameValidator.NO_VALIDATION);
-            parser.setValidateDefaults(source.isNew());
-            source.referenced().values().forEach(parser::parse);
+            if (source.isNew()) requireSmallDefaults(source);
+            var parser = parserAfterReferences(source, source.isNew());
             var known = new ArrayList<>(parser.getTypes().values());
             var schema = parser.parse(JsonValues.withoutTrailingComments(source.text()));
             return new ParseResult.Parsed(new AvroSchema(schema, print(schema, known), new AvroDecoder(false)));
@@ -53,6 +44,25 @@ public final class AvroSchema implements ParsedSchema {
         } catch (StackOverflowError _) { // the library follows chains of records recursively
             return new ParseResult.Invalid("Not a valid Avro schema: its records are nested too deeply");
         }
+    }
+
+    private static Schema.Parser parserAfterReferences(SchemaSource source, boolean checksDefaults) {
+        var parser = new Schema.Parser(source.isNew() ? NameValidator.STRICT_VALIDATOR : NameValidator.NO_VALIDATION);
+        parser.setValidateDefaults(checksDefaults);
+        source.referenced().values().forEach(parser::parse);
+        return parser;
+    }
+
+    /// The library would check each value that the defaults stand for.
+    private static void requireSmallDefaults(SchemaSource source) {
+        var parser = parserAfterReferences(source, false);
+        parser.parse(JsonValues.withoutTrailingComments(source.text()));
+        var defaults = new AvroDefaults();
+        for (var type : parser.getTypes().values())
+            if (type.getType() == Schema.Type.RECORD
+                    && !type.getFields().stream().allMatch(defaults::add))
+                throw new IllegalArgumentException(
+                        "its default values are too large, because they contain the defaults of other fields");
     }
 
     /// Writes the types of references by their names only.
@@ -86,57 +96,7 @@ public final class AvroSchema implements ParsedSchema {
 
     @Override
     public List<String> obstaclesToRead(ParsedSchema writer) {
-        var written = ((AvroSchema) writer).schema;
-        if (comparisons(schema) > MAX_COMPARISONS || comparisons(written) > MAX_COMPARISONS) {
-            return List.of("the unions have too many types to be compared");
-        }
-        try {
-            return SchemaCompatibility.checkReaderWriterCompatibility(schema, written)
-                    .getResult()
-                    .getIncompatibilities()
-                    .stream()
-                    .map(AvroSchema::describe)
-                    .toList();
-        } catch (StackOverflowError _) { // the library follows chains of records recursively
-            return List.of("the schemas are nested too deeply to be compared");
-        }
-    }
-
-    /// How many pairs of types there are in the unions: the library compares each with each, and keeps all
-    /// results.
-    private static long comparisons(Schema root) {
-        long comparisons = 0;
-        var seen = new HashSet<String>();
-        var open = new ArrayDeque<>(List.of(root));
-        while (!open.isEmpty()) {
-            var next = open.removeLast();
-            switch (next.getType()) {
-                case UNION -> {
-                    comparisons +=
-                            (long) next.getTypes().size() * next.getTypes().size();
-                    open.addAll(next.getTypes());
-                }
-                case RECORD -> {
-                    if (seen.add(next.getFullName())) next.getFields().forEach(field -> open.add(field.schema()));
-                }
-                case ARRAY -> open.add(next.getElementType());
-                case MAP -> open.add(next.getValueType());
-                default -> {}
-            }
-        }
-        return comparisons;
-    }
-
-    private static String describe(Incompatibility found) {
-        String what = switch (found.getType()) {
-            case READER_FIELD_MISSING_DEFAULT_VALUE ->
-                "the field '" + found.getMessage() + "' has no default value, and the data does not have it";
-            case MISSING_ENUM_SYMBOLS -> "the enum does not have the symbols " + found.getMessage();
-            case NAME_MISMATCH -> "the name is different, " + found.getMessage();
-            case FIXED_SIZE_MISMATCH -> "the size is different, " + found.getMessage();
-            case TYPE_MISMATCH, MISSING_UNION_BRANCH -> found.getMessage();
-        };
-        return found.getType() + " at " + found.getLocation() + ": " + what;
+        return AvroCompatibility.obstacles(schema, ((AvroSchema) writer).schema);
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.millrace.registry.jsonschema;
 
 import com.networknt.schema.Error;
+import com.networknt.schema.ExecutionConfig;
 import com.networknt.schema.ExecutionContext;
+import com.networknt.schema.OutputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaLocation;
@@ -56,6 +58,20 @@ final class RecordValidator {
             .map(RecordValidator::withAnyKeyword)
             .toList();
 
+    /// Only the first error is reported, and each item of a large array may have its own.
+    private static final class FirstErrors extends ExecutionContext {
+        private static final int MAX_ERRORS = 100;
+
+        FirstErrors(ExecutionConfig config) {
+            super(config);
+        }
+
+        @Override
+        public void addError(Error error) {
+            if (isFailFast() || getErrors().size() < MAX_ERRORS) super.addError(error);
+        }
+    }
+
     private final Patterns patterns = new Patterns();
     private final Schema schema;
 
@@ -108,7 +124,8 @@ final class RecordValidator {
     private DecodedRecord check(JsonValue value, Consumer<ExecutionContext> limits) {
         patterns.renewBudget();
         try {
-            var errors = schema.validate(toNode(value), limits);
+            var context = new FirstErrors(schema.createExecutionContext().getExecutionConfig());
+            var errors = schema.validate(context, toNode(value), OutputFormat.DEFAULT, limits);
             return errors.isEmpty() ? new Decoded(value) : toMismatch(errors.getFirst());
         } catch (TextTooLongException _) {
             return TEXT_TOO_LONG;

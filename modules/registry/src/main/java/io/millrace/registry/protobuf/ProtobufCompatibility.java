@@ -6,6 +6,7 @@ import io.millrace.registry.protobuf.FieldType.MapType;
 import io.millrace.registry.protobuf.FieldType.MessageType;
 import io.millrace.registry.protobuf.FieldType.ScalarType;
 import io.millrace.registry.protobuf.ProtoField.Label;
+import io.millrace.registry.schema.ParsedSchema;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,7 +43,8 @@ final class ProtobufCompatibility {
             if (known.contains(name)) check.compareLater(name, name);
             else check.obstacles.add("the message " + name + " is missing");
         }
-        while (!check.open.isEmpty()) {
+        // Messages that differ in their names would be compared each with each.
+        while (!check.open.isEmpty() && check.obstacles.size() < ParsedSchema.MAX_OBSTACLES) {
             var pair = check.open.removeFirst();
             check.compare(reader.message(pair.reader), check.writer.message(pair.writer));
         }

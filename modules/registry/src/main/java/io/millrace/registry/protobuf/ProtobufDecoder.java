@@ -32,8 +32,13 @@ import org.jspecify.annotations.Nullable;
 /// version.
 final class ProtobufDecoder {
 
+    /// The fields of all messages in a record, set or not: an empty message has two bytes, and may have thousands
+    /// of fields.
+    private static final long MAX_FIELDS = 100_000_000;
+
     private final ProtoTypes types;
     private final PayloadReader reader;
+    private long fields;
 
     private ProtobufDecoder(ProtoTypes types, PayloadReader reader) {
         this.types = types;
@@ -168,6 +173,8 @@ final class ProtobufDecoder {
     }
 
     private JsonValue toJson(ProtoMessage message, Map<Integer, List<JsonValue>> values) {
+        fields += message.fields().size();
+        if (fields > MAX_FIELDS) throw reader.malformed("its messages have too many fields in all");
         var members = new LinkedHashMap<String, JsonValue>();
         for (var field : message.fields().values()) {
             var value = toJson(field, values.get(field.number()));

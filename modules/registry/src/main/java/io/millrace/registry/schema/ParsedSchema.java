@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /// A schema of any type, parsed together with the schemas that it refers to. It is immutable.
 public interface ParsedSchema {
 
+    /// A comparison may stop when it has found so many obstacles.
+    int MAX_OBSTACLES = 100;
+
     /// The text that is stored: without what has no meaning, such as blanks.
     String canonicalText();
 

@@ -233,9 +233,9 @@ class AvroSchemaTest {
     }
 
     @Test
-    void unionsWithThousandsOfTypesAreNotCompared() {
+    void unionsWithManyThousandsOfTypesAreNotCompared() {
         var union = new StringBuilder("[\"null\"");
-        for (int i = 0; i < 2_000; i++)
+        for (int i = 0; i < 5_000; i++)
             union.append(",{\"type\":\"fixed\",\"name\":\"F").append(i).append("\",\"size\":1}");
         var schema = parse(union + "]");
         assertEquals(List.of("the unions have too many types to be compared"), schema.obstaclesToRead(schema));
