@@ -3,6 +3,7 @@ package io.millrace.broker;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,7 @@ import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.metadata.image.ScramUser;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
+import io.millrace.model.system.SetupQueue;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.OutboundFrame;
 import io.millrace.request.ConnectionState;
@@ -25,10 +27,13 @@ import io.millrace.request.login.TokenVerifier;
 import io.millrace.wire.MalformedRequestException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -63,6 +68,8 @@ class SaslFrameHandlerTest {
     @SuppressWarnings("NullAway.Init")
     private SaslFrameHandler handler;
 
+    private Executor passwordThreads = Runnable::run;
+
     @BeforeEach
     void begin() throws IOException {
         fixture = new BrokerFixture(dir, 1);
@@ -74,13 +81,13 @@ class SaslFrameHandlerTest {
 
     private SaslFrameHandler handler(Clock clock) throws IOException {
         var requests = new KafkaFrameHandler(fixture.table(), fixture.shards, clock, fixture.metrics, fixture.memory);
-        var sessions = Map.of(ADA.mechanism(), Duration.ZERO, "OAUTHBEARER", Duration.ZERO);
+        var sessions = Map.of(ADA.mechanism(), Duration.ZERO, "OAUTHBEARER", Duration.ZERO, "PLAIN", Duration.ZERO);
         var settings =
                 new SaslLogin.Settings(sessions, Map.of(), _ -> new TokenVerifier.Result.Unknown("there are no keys"));
         return new SaslFrameHandler(
                 requests,
                 () -> settings,
-                new PasswordChecks(Runnable::run, new byte[32]),
+                new PasswordChecks(task -> passwordThreads.execute(task), new byte[32]),
                 BrokerFixture.TOKEN_SECRETS,
                 fixture.shards,
                 fixture.shardContext,
@@ -116,6 +123,21 @@ class SaslFrameHandlerTest {
         var refused = assertThrows(MalformedRequestException.class, () -> handler.onFrame(client, metadata));
         assertEquals(
                 "listener CLIENTS needs a login with SASL, and the client has not logged in", refused.getMessage());
+    }
+
+    @Test
+    void aPasswordWaitsAsAFirstStepWhoseDropClosesTheConnection() {
+        var waiting = new ArrayDeque<Runnable>();
+        passwordThreads = waiting::add;
+        send(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
+        var login = new SaslAuthenticateRequestData().setAuthBytes("\0ada\0guess".getBytes(StandardCharsets.UTF_8));
+        send(ApiKeys.SASL_AUTHENTICATE, 2, login);
+
+        assertInstanceOf(SetupQueue.FirstStep.class, waiting.remove())
+                .onDropped()
+                .run();
+        fixture.advanceTime(1);
+        assertEquals("too many clients log in at the same time", client.closeReason);
     }
 
     @Test

@@ -16,14 +16,21 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +129,66 @@ class TlsTest {
             clock.advanceMs(System.currentTimeMillis() + Duration.ofDays(2).toMillis());
             assertThrows(IOException.class, exchange);
         }
+    }
+
+    /// A server selects the protocol of the application in the task that signs its first answer.
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void noHandshakeIsBegunForAClientThatHasLeftWhileItWaited() throws Exception {
+        int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        var clock = new TestClock();
+        var accepted = new Semaphore(0);
+        var begun = new Semaphore(0);
+        var mayFinish = new CompletableFuture<String>();
+        TlsEngineFactory engines = address -> {
+            var engine = certificate.serverEngine(address);
+            engine.setHandshakeApplicationProtocolSelector((_, _) -> {
+                begun.release();
+                return mayFinish.join();
+            });
+            accepted.release();
+            return engine;
+        };
+        var blockers = new ArrayList<Socket>();
+        try (var server = new TestServer(1, TestLimits.wide(), clock, (_, frame) -> TestServer.echo(frame), engines);
+                var connected = connect(server, "TLSv1.3")) {
+            exchange(connected);
+            for (int i = 0; i < threads; i++) blockers.add(sendHello(server));
+            assertTrue(begun.tryAcquire(threads, 1, TimeUnit.MINUTES));
+            for (int i = 0; i < 5; i++) sendHello(server).close();
+            assertTrue(accepted.tryAcquire(1 + threads + 5, 1, TimeUnit.MINUTES));
+            // the loop reads the waiting messages meanwhile
+            for (int i = 0; i < 20; i++) exchange(connected);
+
+            clock.advanceMs(500);
+            mayFinish.complete("");
+            try (var later = connect(server, "TLSv1.3")) {
+                exchange(later);
+            }
+            assertEquals(0, begun.availablePermits());
+        } finally {
+            mayFinish.complete("");
+            for (var socket : blockers) socket.close();
+        }
+    }
+
+    private static void exchange(TestServer.Peer client) throws IOException {
+        client.send(1);
+        assertEquals(1, client.receiveNumber());
+    }
+
+    private static Socket sendHello(TestServer server) throws Exception {
+        var engine = SSLContext.getDefault().createSSLEngine();
+        engine.setUseClientMode(true);
+        var parameters = engine.getSSLParameters();
+        parameters.setApplicationProtocols(new String[] {"any"});
+        engine.setSSLParameters(parameters);
+        var hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+        engine.wrap(ByteBuffer.allocate(0), hello);
+        var address = server.listener.address();
+        var socket = new Socket(address.getAddress(), address.getPort());
+        socket.getOutputStream().write(hello.array(), 0, hello.position());
+        return socket;
     }
 
     @Test

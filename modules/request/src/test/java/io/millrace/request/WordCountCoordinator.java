@@ -70,6 +70,12 @@ public record WordCountCoordinator()
         return Optional.of("replayed");
     }
 
+    /// A word that begins with a hyphen belongs to the word before it.
+    @Override
+    public boolean areIndependent(String first, String second) {
+        return !second.startsWith("-");
+    }
+
     @Override
     public AddWords loadedCommand(Shard shard) {
         return new AddWords(NO_TOKEN, List.of());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.cli.CliRun;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -142,6 +143,8 @@ class SettingsScenario {
         assertEquals(Errors.INVALID_SESSION_TIMEOUT, joinClassic(99_999));
         assertEquals(Errors.INVALID_SESSION_TIMEOUT, joinClassic(120_001));
         assertEquals(Errors.GROUP_MAX_SIZE_REACHED, joinClassic(100_000));
+        broker.awaitLog("(setting group.max.size)");
+        assertWhyNames("classic", "(setting group.max.size)");
         assertEquals(Errors.GROUP_ID_NOT_FOUND, joinConsumers("classic", "range"));
     }
 
@@ -150,6 +153,7 @@ class SettingsScenario {
         assertEquals(Errors.UNSUPPORTED_ASSIGNOR, joinConsumers("consumers", "uniform"));
         assertEquals(Errors.NONE, joinConsumers("consumers", "range"));
         assertEquals(Errors.GROUP_MAX_SIZE_REACHED, joinConsumers("consumers", "range"));
+        assertWhyNames("consumers", "(setting group.consumer.max.size)");
         var partition = new TopicPartition(TestTopics.create(broker, "offsets", 1), 0);
         assertFails(
                 Errors.OFFSET_METADATA_TOO_LARGE,
@@ -274,6 +278,11 @@ class SettingsScenario {
         var record = new SimpleRecord(System.currentTimeMillis() + aheadMs, new byte[1], value);
         return Errors.forCode(BatchRequests.send(rpc, topic, 0, MemoryRecords.withRecords(compression, record))
                 .errorCode());
+    }
+
+    private void assertWhyNames(String group, String limit) {
+        var said = CliRun.at(broker.bootstrap(), new byte[0], "why", group).out();
+        assertTrue(said.contains(limit), said);
     }
 
     private Errors joinClassic(int sessionMs) throws IOException {
