@@ -406,8 +406,7 @@ final class ModuleRules {
             Set.of(
                     "io/millrace/request/SessionLimits",
                     "io/millrace/request/coordinator/CoordinatorMemory",
-                    "io/millrace/request/quota/QuotaUsage",
-                    "io/millrace/queue/delivery/LookaheadMemory"));
+                    "io/millrace/request/quota/QuotaUsage"));
 
     private ModuleRules() {}
 

@@ -136,7 +136,10 @@ public record BrokerContext(
                 shares.stateStore(), deadLetters(), coldReads, reader, configs, shardContext.clock());
         var requests = new ShareRequests(
                 new ShareDeliveries(
-                        shards, context, new DeliveryMetrics(shardContext.metrics()), LookaheadMemory.forHeap()),
+                        shards,
+                        context,
+                        new DeliveryMetrics(shardContext.metrics()),
+                        LookaheadMemory.in(shardContext.metrics().memory())),
                 SessionLimits.forHeap(ClientState.SHARE_SESSIONS, limits.shareSessions()),
                 shares::relayClients);
         ClientState.SHARE_SESSIONS.exportUsage(shardContext.metrics(), requests::sessionsPercent);

@@ -12,6 +12,7 @@ import io.millrace.log.compaction.OffsetMapBuilder;
 import io.millrace.log.compaction.SegmentRewriter;
 import io.millrace.logdir.CommitPriority;
 import io.millrace.logdir.PartitionDir;
+import io.millrace.model.metrics.Reservation;
 import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
@@ -46,7 +47,7 @@ public final class Cleaner implements CleanerJob {
     }
 
     /// How batches are read and filtered, and within which limits.
-    record Resources(RecordReader reader, BatchFilter filter, LogCleaner.Limits limits) {}
+    record Resources(RecordReader reader, BatchFilter filter, LogCleaner.Limits limits, Reservation memory) {}
 
     /// A phase of the compaction. A run may set the next phase.
     private interface Phase {
@@ -90,7 +91,8 @@ public final class Cleaner implements CleanerJob {
     private Step start() throws IOException {
         partitionDir.checkpoints().write();
         var limits = resources.limits();
-        var map = new OffsetMap(limits.mapBytes(), limits.loadFactor(), plan.endOffset() - plan.firstDirtyOffset());
+        var map = OffsetMap.within(
+                resources.memory(), limits.mapBytes(), limits.loadFactor(), plan.endOffset() - plan.firstDirtyOffset());
         var builder = new OffsetMapBuilder(partitionDir.disk(), plan, map, resources.reader());
         mapBuilder = builder;
         phase = () -> buildMap(builder, map);

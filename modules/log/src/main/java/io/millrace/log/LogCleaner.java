@@ -7,7 +7,10 @@ import io.millrace.log.compaction.CompactionBacklog;
 import io.millrace.log.segment.ResumableBatchCursor;
 import io.millrace.logdir.LogDirContext;
 import io.millrace.model.Clock;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.metrics.NoMemoryException;
+import io.millrace.model.metrics.Reservation;
 import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
@@ -61,6 +64,9 @@ public final class LogCleaner {
     private final CleanerMetrics metrics;
     private final BackgroundSteps steps;
 
+    /// For the keys of the running compaction.
+    private final Reservation memory;
+
     /// Held by a file thread during a step.
     private final Object stepLock = new Object();
 
@@ -73,6 +79,7 @@ public final class LogCleaner {
     public LogCleaner(LogDirContext logDir, Metrics metrics) {
         this.clock = logDir.clock();
         this.logDir = logDir;
+        this.memory = metrics.memory().newReservation(MemoryAccount.Purpose.REQUEST);
         this.steps = new BackgroundSteps(logDir, "compacted");
         this.lastRunNs = clock.monotonicNs();
         this.metrics = CleanerMetrics.of(
@@ -123,7 +130,7 @@ public final class LogCleaner {
             BatchFilter filter,
             Executor loop,
             Consumer<CleaningResult> whenDone) {
-        var resources = new Cleaner.Resources(reader, filter, limits);
+        var resources = new Cleaner.Resources(reader, filter, limits, memory);
         long nowMs = logDir.uptimeClock().timestampMs();
         return start(
                 log, () -> log.cleanableLog().startCompaction(stableOffset, resources, nowMs), limits, loop, whenDone);
@@ -138,7 +145,7 @@ public final class LogCleaner {
             BatchFilter filter,
             Executor loop,
             Consumer<CleaningResult> whenDone) {
-        var resources = new Cleaner.Resources(reader, filter, limits);
+        var resources = new Cleaner.Resources(reader, filter, limits, memory);
         return start(log, () -> log.erasure().start(stableOffset, resources), limits, loop, whenDone);
     }
 
@@ -271,11 +278,12 @@ public final class LogCleaner {
         private static boolean isRetriable(Throwable cause) {
             boolean isIoError =
                     cause instanceof IOException && !(cause instanceof ResumableBatchCursor.CorruptBatchException);
-            return isIoError || cause instanceof OutOfMemoryError;
+            return isIoError || cause instanceof NoMemoryException || cause instanceof OutOfMemoryError;
         }
 
         private void onDone(CleaningResult result) {
             currentCompaction = null;
+            memory.close();
             endCompaction();
             lastRunNs = clock.monotonicNs();
             metrics.runTime().observeNs(lastRunNs - runStartNs);

@@ -14,6 +14,7 @@ import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.log.read.TimeLookup;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import java.io.IOException;
@@ -602,8 +603,11 @@ class SegmentReplacementTest {
         log.put("a=1");
         log.put("a=2");
         log.roll();
-        var resources =
-                new Cleaner.Resources(CompactionFixture.READER, CompactionFixture.FILTER, CompactionFixture.LIMITS);
+        var resources = new Cleaner.Resources(
+                CompactionFixture.READER,
+                CompactionFixture.FILTER,
+                CompactionFixture.LIMITS,
+                MemoryAccount.UNLIMITED.newReservation(MemoryAccount.Purpose.REQUEST));
         log.rig
                 .log()
                 .cleanableLog()

@@ -15,6 +15,13 @@ public final class MemoryWait {
         this.timeout = loop.schedule(timeoutNs, this::cancel);
     }
 
+    /// Grows an empty reservation by `bytes`, at once if they are free. See [#result].
+    public static Promise<Reservation> reserve(Reservation reservation, long bytes, Loop loop, long timeoutNs) {
+        return reservation.tryGrow(bytes)
+                ? Promise.completed(reservation)
+                : start(reservation, bytes, loop, timeoutNs).result();
+    }
+
     /// Queues an empty reservation for `bytes`.
     public static MemoryWait start(Reservation reservation, long bytes, Loop loop, long timeoutNs) {
         var wait = new MemoryWait(reservation, loop, timeoutNs);

@@ -364,8 +364,9 @@ final class NodeStartup {
 
     private ShardContext shardContext(
             LocalParts local, Membership member, ClusterPeers peers, DeferredSchemas schemas) {
-        var reader = new KafkaRecordReader(new DecompressionLimit(
-                local.config().maxDecompressedBytes(), member.configs(), member.quorum()::image));
+        var reader = new KafkaRecordReader(
+                new DecompressionLimit(local.config().maxDecompressedBytes(), member.configs(), member.quorum()::image),
+                metrics.memory());
         var scanners = new RecordScannerPool(KafkaBatchDecompressor::new);
         var codecs = new BatchCodecs(reader, new KafkaBatchCompressor(reader), new KafkaBatchFilter(reader), scanners);
         return new ShardContext(

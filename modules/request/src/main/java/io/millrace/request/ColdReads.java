@@ -58,7 +58,7 @@ public final class ColdReads {
 
     /// Runs another blocking read on a file thread.
     ///
-    /// @param failed the result if `read` throws, which would be a bug
+    /// @param failed the result if `read` gets no memory, or throws because of a bug
     /// @return completes on the loop of `owner`; empty if the queue of the file threads is full
     public <T> Optional<Promise<T>> run(Shard owner, Supplier<T> read, T failed) {
         return fileTasks.submit(owner, read, () -> failed, _ -> {});

@@ -1,6 +1,7 @@
 package io.millrace.request;
 
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.NoMemoryException;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.replica.context.ShardContext;
@@ -32,7 +33,7 @@ public final class FileTaskRunner {
     /// Runs `work` on a file thread. The promise completes even if `work` throws.
     ///
     /// @param caller  the caller's shard, on whose loop the promise completes
-    /// @param failed  gives the result if `work` throws, which would be a bug
+    /// @param failed  gives the result if `work` gets no memory, or throws because of a bug
     /// @param discard receives the result on the file thread if the loop of `caller` has ended by then
     /// @return empty if the queue of the file threads is full: then `work` does not run
     public <T> Optional<Promise<T>> submit(Shard caller, Supplier<T> work, Supplier<T> failed, Consumer<T> discard) {
@@ -51,6 +52,9 @@ public final class FileTaskRunner {
     private static <T> T runSafely(Supplier<T> work, Supplier<T> failed) {
         try {
             return work.get();
+        } catch (NoMemoryException e) {
+            LOG.warn("records cannot be read now: {}", e.getMessage());
+            return failed.get();
         } catch (RuntimeException e) {
             LOG.error("a file task failed unexpectedly", e);
             return failed.get();

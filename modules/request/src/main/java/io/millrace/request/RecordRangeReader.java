@@ -36,6 +36,7 @@ public final class RecordRangeReader {
     /// The event loop itself parses batches up to this size, if they are not compressed.
     private static final int MAX_BYTES_ON_LOOP = 16 << 10;
 
+    private static final int RECORD_OVERHEAD_BYTES = 200;
     private static final long RETRY_DELAY_NS = 20_000_000;
 
     /// The result of [#read].
@@ -48,6 +49,14 @@ public final class RecordRangeReader {
         /// @param code `CORRUPT_MESSAGE` if the first batch can never be read, see [#endOfBatch];
         ///             `MESSAGE_TOO_LARGE` only from a reader that is [#refusingAbove] a size
         record Failed(Errors code) implements Chunk {}
+
+        /// The most that the records take, together with a batch that is made of them.
+        default long heapBytes() {
+            long bytes = 0;
+            if (this instanceof Records(var records, var _))
+                for (var record : records) bytes += 2 * record.sizeBytes() + RECORD_OVERHEAD_BYTES;
+            return bytes;
+        }
     }
 
     /// Decides what a read returns for the wanted records. May be called on a file thread.

@@ -20,6 +20,7 @@ public final class RequestMemory {
     private static final long MIN_CLEANUP_BYTES = 64 << 10;
 
     private static final long NS_PER_MS = 1_000_000;
+    private static final long HANDOVER_NS = 500 * NS_PER_MS;
 
     /// The default of `fetch.max.wait.ms`.
     private static final long MAX_PAUSE_NS = 500 * NS_PER_MS;
@@ -90,6 +91,12 @@ public final class RequestMemory {
     /// Releases a part that is not needed any more.
     public void release(long bytes) {
         reservation.shrink(bytes);
+    }
+
+    /// For a request that waits for long while a coordinator keeps its contents, and counts them as state. The
+    /// memory is released when the coordinator has had the time to take or refuse them.
+    public void releaseOnceHandedOver() {
+        if (reservation.bytes() > MIN_CLEANUP_BYTES) connection.loop().schedule(HANDOVER_NS, this::release);
     }
 
     /// Releases everything.

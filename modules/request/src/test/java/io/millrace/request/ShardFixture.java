@@ -90,7 +90,7 @@ public class ShardFixture implements AutoCloseable {
                 () -> new Uuid(7, clock.monotonicNs()),
                 LogDirLimits.DEFAULT.withReserveBytes(0).withMaxUnwrittenBytes(16 << 20));
         this.logDirectory = LogDirectory.open(dir, new NodeIdentity("the-cluster", NODE), dependencies);
-        var reader = new KafkaRecordReader(() -> maxDecompressedBytes);
+        var reader = new KafkaRecordReader(() -> maxDecompressedBytes, MemoryAccount.UNLIMITED);
         this.shardContext = new ShardContext(
                 NODE,
                 Uuid.ONE_UUID,

@@ -106,11 +106,7 @@ abstract class DelayNodeTest {
         fixture = new BrokerFixture(dir, 2);
         fixture.shards.setExtensions(List.of(
                 PartitionViews.factory(fixture.shardContext, fixture.shards),
-                DelayedAppends.factory(
-                        fixture.shardContext,
-                        fixture.shards,
-                        new OfCurrentRuntime(),
-                        new LargeBatchTurns(fixture.shards, 0))));
+                DelayedAppends.factory(fixture.shardContext, new OfCurrentRuntime())));
         setLevel(ClusterLevel.NEWEST);
         fixture.createOrders(1, "delivery.delay", "on");
         fixture.create("__delayed_records", DELAYED, 2);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
@@ -116,7 +117,7 @@ class LargeDelayedRecordsTest extends DelayNodeTest {
 
     @Test
     void theEventLoopsOfASmallHeapShareOneTurnAndSchedulesGoFirst() {
-        var turns = new LargeBatchTurns(fixture.shards, 256 << 20);
+        var turns = new LargeBatchTurns(fixture.shards, new MemoryAccount(256 << 20));
         var begun = new ArrayList<Purpose>();
         var end = new Promise<Boolean>();
         var asked = List.of(Purpose.WRITE, Purpose.WRITE, Purpose.SCHEDULE);

@@ -60,6 +60,11 @@ public final class DueRecordMemory {
         limitBytes = Math.min(maxBytes, Math.max(MIN_BYTES, freeBytes.getAsLong() / FREE_HEAP_DIVISOR));
     }
 
+    /// What the records and the keys take.
+    public long usedBytes() {
+        return usedBytes.addAndGet(0) + keyBytes.addAndGet(0);
+    }
+
     /// @param bytes negative to give back memory
     void use(long bytes) {
         usedBytes.addAndGet(bytes);

@@ -1,6 +1,7 @@
 package io.millrace.log.compaction;
 
 import io.millrace.model.Digests;
+import io.millrace.model.metrics.Reservation;
 import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.security.MessageDigest;
@@ -23,6 +24,9 @@ public final class OffsetMap {
     /// Leaves room to round the number of slots down to a prime.
     private static final double PRIME_GAP_FACTOR = 1.1;
 
+    /// Compaction goes on with so much while the node is short of memory.
+    private static final long MIN_BYTES = 1 << 20;
+
     private static final long MIN_SLOTS = 11;
     private static final long MAX_SLOTS = (Integer.MAX_VALUE - 8) / SLOT_LONGS;
 
@@ -37,13 +41,23 @@ public final class OffsetMap {
     /// @param loadFactor the fraction of slots that may be used, between 0 and 1
     /// @param maxNeeded  the largest possible number of keys; no more memory is allocated than they need
     public OffsetMap(long maxBytes, double loadFactor, long maxNeeded) {
-        double enough = (double) maxNeeded / loadFactor * PRIME_GAP_FACTOR + MIN_SLOTS;
-        double wanted = Math.min((double) maxBytes / SLOT_BYTES, enough);
-        slotCount = primeUpTo((int) Math.clamp((long) wanted, MIN_SLOTS, MAX_SLOTS));
+        slotCount = primeUpTo(slots(maxBytes, loadFactor, maxNeeded));
         maxKeys = Math.clamp((long) (slotCount * loadFactor), 1, slotCount - 1);
         table = new long[slotCount * SLOT_LONGS];
         digest = Digests.sha256();
         hash = ByteBuffer.allocate(digest.getDigestLength());
+    }
+
+    /// The same, charged to `memory`. The map is smaller if so much is not free, and then covers fewer records.
+    public static OffsetMap within(Reservation memory, long maxBytes, double loadFactor, long maxNeeded) {
+        long wantedBytes = (long) slots(maxBytes, loadFactor, maxNeeded) * SLOT_BYTES;
+        return new OffsetMap(memory.growUpTo(wantedBytes, MIN_BYTES), loadFactor, maxNeeded);
+    }
+
+    private static int slots(long maxBytes, double loadFactor, long maxNeeded) {
+        double enough = (double) maxNeeded / loadFactor * PRIME_GAP_FACTOR + MIN_SLOTS;
+        double wanted = Math.min((double) maxBytes / SLOT_BYTES, enough);
+        return (int) Math.clamp((long) wanted, MIN_SLOTS, MAX_SLOTS);
     }
 
     private static int primeUpTo(int number) {

@@ -37,6 +37,15 @@ public final class Reservation implements AutoCloseable {
         return true;
     }
 
+    /// For work that can do with less: takes `added` more bytes or a large part of what is free, but at least
+    /// `minBytes`, even if they are not free. Returns how many it has taken.
+    public long growUpTo(long added, long minBytes) {
+        for (long tried = added; tried > minBytes; tried /= 2) if (tryGrow(tried)) return tried;
+        long taken = Math.min(added, minBytes);
+        resize(bytes + taken);
+        return taken;
+    }
+
     /// Blocks until it has `added` more bytes. Not for event loops.
     ///
     /// @return false after the timeout, and at once if the bytes [cannot be had][#canGrow]

@@ -78,8 +78,10 @@ final class DelayLogReader {
         return turns.run(
                 shard,
                 purpose,
-                _ -> attempt.apply(Long.MAX_VALUE)
-                        .flatMap(chunk -> use.apply(chunk).map(_ -> true)));
+                memory -> attempt.apply(Long.MAX_VALUE).flatMap(chunk -> {
+                    memory.resize(Math.min(memory.bytes(), chunk.heapBytes()));
+                    return use.apply(chunk).map(_ -> true);
+                }));
     }
 
     /// Collects the wanted records before an offset, unless they exceed a size.

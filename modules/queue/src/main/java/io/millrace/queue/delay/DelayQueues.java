@@ -54,7 +54,10 @@ final class DelayQueues {
     static DueRecordMemory newMemory(Shards shards, ShardContext context) {
         long maxBytes =
                 Math.max(DUE_RECORDS_BYTES, MIN_DUE_RECORDS_BYTES * shards.all().size());
-        return new DueRecordMemory(maxBytes, context.metrics().memory()::freeBytes, () -> new AtomicLong()::addAndGet);
+        var account = context.metrics().memory();
+        var memory = new DueRecordMemory(maxBytes, account::freeBytes, () -> new AtomicLong()::addAndGet);
+        account.track(memory::usedBytes);
+        return memory;
     }
 
     /// Those that run. Can be called by any thread.

@@ -27,7 +27,6 @@ public final class DelayRuntime {
     private final ShardContext context;
     private final Shards shards;
     private final DelayedRecords delayedRecords;
-    private final LargeBatchTurns turns;
 
     /// What is stored must not wait for what is delivered.
     private final PerShard<BrokerClients> storeClients;
@@ -47,7 +46,7 @@ public final class DelayRuntime {
         var batches = new DelayBatches(context);
         var writer = new DueBatchWriter(deliveryClients::of, batches, context.metrics());
         var memory = DelayQueues.newMemory(shards, context);
-        this.turns = new LargeBatchTurns(shards, context.metrics().memory().heapBytes());
+        var turns = new LargeBatchTurns(shards, context.metrics().memory());
         // without a limit: a stored batch is larger than the producer's batch, which may have been at the limit
         var reader = new RecordRangeReader(
                 new KafkaRecordReader(Integer.MAX_VALUE), new ColdReads(FileTaskRunner.of(context)));
@@ -74,7 +73,7 @@ public final class DelayRuntime {
 
     /// Creates the extension with which partitions hand their delayed records to this runtime.
     public PartitionExtension.Factory extensionFactory() {
-        return DelayedAppends.factory(context, shards, delayedRecords, turns);
+        return DelayedAppends.factory(context, delayedRecords);
     }
 
     /// Counts, lists and purges the records that wait.

@@ -5,17 +5,15 @@ import io.millrace.coordinator.delay.DelayLogPlacement;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.BatchParser.Parsed;
 import io.millrace.model.record.Cancellations;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.queue.delay.LargeBatchTurns.Purpose;
 import io.millrace.replica.Partition;
 import io.millrace.replica.PartitionExtension;
-import io.millrace.replica.PerShard;
-import io.millrace.replica.Shards;
 import io.millrace.replica.append.AppendOptions;
 import io.millrace.replica.append.AppendResult;
 import io.millrace.replica.append.AppendResult.Refused;
@@ -32,7 +30,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 ///    the producer will use if it sends the batch again.
 ///
 /// Its size is limited by the memory for requests, which the batches hold until they are appended or refused, and
-/// by [DelayedRecordMemory].
+/// by the reservation that each batch has for its delayed records.
 public final class DelayedAppends implements PartitionExtension {
 
     private record Entry(RecordBatch batch, AppendOptions options, Runnable release, Promise<AppendResult> promise) {}
@@ -74,8 +71,7 @@ public final class DelayedAppends implements PartitionExtension {
     private final Partition partition;
     private final ShardContext context;
     private final DelayedRecords delayedRecords;
-    private final DelayedRecordMemory memory;
-    private final LargeBatchTurns turns;
+    private final MemoryAccount memory;
 
     /// By producer id. None is empty.
     private final Map<Long, Queue> queues = new LinkedHashMap<>();
@@ -84,25 +80,17 @@ public final class DelayedAppends implements PartitionExtension {
     /// the meantime.
     private final Map<Long, Promise<Boolean>> stores = new HashMap<>();
 
-    private DelayedAppends(
-            Host host,
-            ShardContext context,
-            DelayedRecords delayedRecords,
-            DelayedRecordMemory memory,
-            LargeBatchTurns turns) {
+    private DelayedAppends(Host host, ShardContext context, DelayedRecords delayedRecords) {
         this.host = host;
         this.partition = host.partition();
         this.context = context;
         this.delayedRecords = delayedRecords;
-        this.memory = memory;
-        this.turns = turns;
+        this.memory = context.metrics().memory();
     }
 
-    /// Creates this extension for the partitions of a node. The partitions of a shard share their memory limit.
-    static Factory factory(ShardContext context, Shards shards, DelayedRecords delayedRecords, LargeBatchTurns turns) {
-        var largeBatches = new Semaphore(1);
-        var memory = new PerShard<>(shards, _ -> new DelayedRecordMemory(largeBatches));
-        return host -> new DelayedAppends(host, context, delayedRecords, memory.of(host.shard()), turns);
+    /// Creates this extension for the partitions of a node.
+    static Factory factory(ShardContext context, DelayedRecords delayedRecords) {
+        return host -> new DelayedAppends(host, context, delayedRecords);
     }
 
     /// The extension of this partition.
@@ -131,26 +119,24 @@ public final class DelayedAppends implements PartitionExtension {
     @Override
     public BatchValidator.Result withhold(Valid valid, TopicConfig config, long nowMs) {
         return config.allowsDelays()
-                ? DelayedRecordSelection.select(
-                        valid,
-                        context.codecs(),
-                        config.delayMs(),
-                        nowMs,
-                        context.metrics().memory().heapBytes())
+                ? DelayedRecordSelection.select(valid, context.codecs(), config.delayMs(), nowMs, memory)
                 : valid;
     }
 
     /// The delayed records take memory until the bytes of the request are released.
     @Override
     public Promise<AppendResult> appendWithheld(Valid valid, AppendOptions options, Runnable release) {
-        long bytes = DelayedRecordMemory.sizeOf(valid.withheld());
-        if (!memory.reserve(bytes)) {
+        var reservation = memory.newReservation(MemoryAccount.Purpose.REQUEST);
+        // the largest batch that is allowed runs alone
+        if (!reservation.tryGrow(Math.min(valid.withheld().heapBytes(), memory.maxReservationBytes()))) {
             host.expectRetry(valid.batch());
-            return refused(
-                    new Refused(Errors.NOT_ENOUGH_REPLICAS, "too many delayed records wait to be stored"), release);
+            return refused(DelayedRecordSelection.NO_MEMORY, release);
         }
-        return host.appendValid(valid.batch(), options.withWithheld(valid.withheld()), () -> {
-            memory.release(bytes);
+        var withheld = valid.withheld()
+                .whenPacked(() -> reservation.resize(
+                        Math.min(reservation.bytes(), DelayedRecordSelection.packedBytes(valid.withheld()))));
+        return host.appendValid(valid.batch(), options.withWithheld(withheld), () -> {
+            reservation.close();
             release.run();
         });
     }
@@ -242,13 +228,10 @@ public final class DelayedAppends implements PartitionExtension {
         var withheld = entry.options().withheld();
         var compressed = withheld.compressed();
         if (compressed == null) return storeFrom(entry.batch(), withheld.records(), () -> {});
-        return turns.run(
-                host.shard(),
-                Purpose.WRITE,
-                endTurn -> unpack(queue, compressed)
-                        .flatMap(records -> records.isEmpty() || !queue.isStoring
-                                ? Promise.completed(Errors.REQUEST_TIMED_OUT)
-                                : storeFrom(compressed.batch(), records, endTurn)));
+        return unpack(queue, compressed)
+                .flatMap(records -> records.isEmpty() || !queue.isStoring
+                        ? Promise.completed(Errors.REQUEST_TIMED_OUT)
+                        : storeFrom(compressed.batch(), records, compressed.onPacked()));
     }
 
     /// Empty if the batch has been refused while it waited, or the file threads are busy.

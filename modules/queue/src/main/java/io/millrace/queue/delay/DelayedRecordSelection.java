@@ -1,13 +1,14 @@
 package io.millrace.queue.delay;
 
 import io.millrace.coordinator.delay.DelaySchedule;
+import io.millrace.model.metrics.MemoryAccount;
+import io.millrace.model.metrics.Reservation;
 import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.LogRecord.Header;
 import io.millrace.model.record.OneTimeProducers;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.model.record.TimeToLive;
 import io.millrace.replica.append.AppendResult.RecordError;
@@ -15,6 +16,7 @@ import io.millrace.replica.append.AppendResult.Refused;
 import io.millrace.replica.append.WithheldRecords;
 import io.millrace.replica.validation.BatchCodecs;
 import io.millrace.replica.validation.BatchValidator;
+import io.millrace.wire.record.KafkaRecordReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -38,6 +40,18 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     /// they are stored and delivered. With the smallest heap, that is the default limit for a batch.
     private static final int MAX_HEAP_PERCENT = 26;
 
+    /// Each delayed record is an object while it is stored and delivered. Producers split a batch that has more.
+    private static final int MAX_RECORDS = 100_000;
+
+    /// What a record takes besides its contents.
+    private static final int OVERHEAD_BYTES = 200;
+
+    private static final long RESERVATION_STEP_BYTES = 32 << 10;
+
+    /// The retriable error, while other requests have the memory.
+    static final Refused NO_MEMORY =
+            new Refused(Errors.NOT_ENOUGH_REPLICAS, "there is no memory for delayed records now");
+
     private static final ByteBuffer EMPTY_KEY = ByteBuffer.allocate(0);
     private static final List<Header> CANCELS = List.of(new Header(DueTime.CANCEL, null));
 
@@ -51,33 +65,43 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     /// Above this size, delayed records are kept without their contents.
     private final long maxKeptBytes;
 
+    /// For the records in `delayed`.
+    private final Reservation memory;
+
+    private boolean isOutOfMemory;
+    private int delayedCount;
     private long delayedBytes;
     private int index;
 
-    private DelayedRecordSelection(RecordBatch batch, long defaultDelayMs, long nowMs, long maxKeptBytes) {
+    private DelayedRecordSelection(
+            RecordBatch batch, long defaultDelayMs, long nowMs, long maxKeptBytes, Reservation memory) {
+        this.memory = memory;
         this.maxKeptBytes = maxKeptBytes;
         this.batch = batch;
         this.defaultDelayMs = defaultDelayMs;
         this.nowMs = nowMs;
     }
 
-    /// @param heapBytes of the node; 0 for no limit
     /// @return the batch without its delayed records, or why it is refused
     static BatchValidator.Result select(
-            BatchValidator.Valid valid, BatchCodecs codecs, long defaultDelayMs, long nowMs, long heapBytes) {
+            BatchValidator.Valid valid, BatchCodecs codecs, long defaultDelayMs, long nowMs, MemoryAccount account) {
         var batch = valid.batch();
-        long maxBytes = heapBytes == 0 ? Long.MAX_VALUE : heapBytes * MAX_HEAP_PERCENT / 100;
+        long maxBytes = account.heapBytes() == 0
+                ? Long.MAX_VALUE
+                : Math.min(account.heapBytes() * MAX_HEAP_PERCENT / 100, account.maxReservationBytes());
         long maxKeptBytes = batch.isCompressed() ? DelaySchedule.MAX_SMALL_BYTES : maxBytes;
-        var selection = new DelayedRecordSelection(batch, defaultDelayMs, nowMs, maxKeptBytes);
-        try {
+        try (var memory = account.newReservation(MemoryAccount.Purpose.REQUEST)) {
+            var selection = new DelayedRecordSelection(batch, defaultDelayMs, nowMs, maxKeptBytes, memory);
             codecs.reader().read(batch, selection);
             if (!selection.errors.isEmpty()) return selection.invalid();
             if (selection.delayedBytes > maxBytes) return selection.tooLarge(maxBytes);
+            if (selection.delayedCount > MAX_RECORDS) return selection.tooMany();
+            if (selection.isOutOfMemory) return new BatchValidator.Undecided(batch, NO_MEMORY);
             if (selection.delayed.isEmpty()) return valid;
             var rest = selection.kept.isEmpty()
                     ? batch.withoutRecords()
                     : codecs.filter().filter(batch, selection.kept, BatchFilter.NO_DELETE_HORIZON);
-            return new BatchValidator.Valid(new RecordBatch(rest, 0), selection.withheld(codecs.reader()));
+            return new BatchValidator.Valid(new RecordBatch(rest, 0), selection.withheld());
         } catch (MalformedRecords e) {
             return new BatchValidator.Invalid(Errors.INVALID_RECORD, String.valueOf(e.getMessage()));
         }
@@ -97,16 +121,25 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     }
 
     private void delay(LogRecord record, long timeMs) {
-        delayed.add(keepsContents(record) ? dueAt(record.detachedFrom(batch), timeMs) : withoutContents(record));
+        if (count(record))
+            delayed.add(keepsContents() ? dueAt(record.detachedFrom(batch), timeMs) : withoutContents(record));
     }
 
     private void cancel(LogRecord cancellation) {
-        delayed.add(keepsContents(cancellation) ? cancellation.copy() : withoutContents(cancellation));
+        if (count(cancellation)) delayed.add(keepsContents() ? cancellation.copy() : withoutContents(cancellation));
     }
 
-    /// Counts a record that is to be stored.
-    private boolean keepsContents(LogRecord record) {
+    /// Counts a record that is to be stored, and reserves its memory. False if the batch will be refused.
+    private boolean count(LogRecord record) {
         delayedBytes += record.sizeBytes();
+        if (++delayedCount > MAX_RECORDS || isOutOfMemory) return false;
+        long missingBytes =
+                Math.min(delayedBytes, maxKeptBytes) + (long) delayedCount * OVERHEAD_BYTES - memory.bytes();
+        if (missingBytes > 0) isOutOfMemory = !memory.tryGrow(missingBytes + RESERVATION_STEP_BYTES);
+        return !isOutOfMemory;
+    }
+
+    private boolean keepsContents() {
         return delayedBytes <= maxKeptBytes;
     }
 
@@ -116,24 +149,42 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
                 : new LogRecord(record.offset(), 0, null, null, List.of());
     }
 
-    private WithheldRecords withheld(RecordReader reader) {
-        if (delayedBytes <= maxKeptBytes) return new WithheldRecords(List.copyOf(delayed), null);
+    private WithheldRecords withheld() {
+        // the records, and the batch in which they are stored
+        long bytes = delayedBytes + (long) delayedCount * OVERHEAD_BYTES + batch.sizeBytes();
+        if (keepsContents()) return new WithheldRecords(List.copyOf(delayed), null, bytes);
         delayed.replaceAll(DelayedRecordSelection::withoutContents);
         // the bytes of the request are released as soon as it is refused
         var copy = new RecordBatch(
                 ByteBuffer.allocate(batch.sizeBytes()).put(batch.bytes()).flip(), 0);
         return new WithheldRecords(
-                List.copyOf(delayed), new WithheldRecords.Compressed(copy, () -> selectAgain(copy, reader)));
+                List.copyOf(delayed),
+                new WithheldRecords.Compressed(copy, () -> selectAgain(copy), () -> {}),
+                bytes + copy.sizeBytes());
     }
 
-    private List<LogRecord> selectAgain(RecordBatch copy, RecordReader reader) {
-        var whole = new DelayedRecordSelection(copy, defaultDelayMs, nowMs, Long.MAX_VALUE);
+    /// What compressed records take while the small batch that was made of them waits for its commit.
+    static long packedBytes(WithheldRecords withheld) {
+        return 2 * DelaySchedule.MAX_SMALL_BYTES + (long) withheld.records().size() * OVERHEAD_BYTES;
+    }
+
+    /// [WithheldRecords#heapBytes] are reserved by now, so nothing more is charged.
+    private List<LogRecord> selectAgain(RecordBatch copy) {
+        var uncharged = MemoryAccount.UNLIMITED.newReservation(MemoryAccount.Purpose.REQUEST);
+        var whole = new DelayedRecordSelection(copy, defaultDelayMs, nowMs, Long.MAX_VALUE, uncharged);
         try {
-            reader.read(copy, whole);
+            new KafkaRecordReader(Integer.MAX_VALUE).read(copy, whole);
             return whole.delayed;
         } catch (MalformedRecords e) {
             throw new IllegalStateException("a batch that was read before is malformed", e);
         }
+    }
+
+    private BatchValidator.Invalid tooMany() {
+        return new BatchValidator.Invalid(
+                Errors.MESSAGE_TOO_LARGE,
+                "the batch has %d delayed records, but at most %d are allowed; send smaller batches"
+                        .formatted(delayedCount, MAX_RECORDS));
     }
 
     private BatchValidator.Invalid tooLarge(long maxDelayedBytes) {

@@ -1,38 +1,50 @@
 package io.millrace.queue.delay;
 
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
+import io.millrace.model.metrics.Reservation;
+import io.millrace.net.MemoryWait;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.request.ConcurrencyLimiter;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Limits how many batches of more than `DelaySchedule.MAX_SMALL_BYTES` a node has in memory without compression.
-/// A batch of a few kilobytes can decompress to a quarter of the heap. Any event loop may use it.
+/// Lets the logs of delayed records take turns to read batches of more than `DelaySchedule.MAX_SMALL_BYTES`. A
+/// batch of a few kilobytes can decompress to a quarter of the heap, and its size is not known before. So each
+/// turn begins with a large reservation. Any event loop may use it.
 final class LargeBatchTurns {
 
     private static final long HEAP_BYTES_PER_TURN = 256 << 20;
+
+    /// The largest batch with default settings, and the batch that is made of it.
+    private static final long TURN_BYTES = 96 << 20;
+
+    /// A turn that waits asks again after this time, since the node may have less to give by then.
+    private static final long MEMORY_RETRY_NS = 10_000_000_000L;
 
     /// What a turn is for.
     enum Purpose {
         /// Reading for a log's schedule, which holds up the small records of that log meanwhile.
         SCHEDULE,
 
-        /// Storing or delivering the batch. That compresses it, and takes much longer.
+        /// Delivering the batch. That compresses it, and takes much longer.
         WRITE
     }
 
     private final Shards shards;
+    private final MemoryAccount memory;
 
-    /// Belongs to the first event loop. Each waiting task stands for a request, or for one of a log's few reads.
+    /// Belongs to the first event loop. Each waiting task stands for one of a log's few reads.
     private final ConcurrencyLimiter limiter;
 
     /// Writes pass this limiter first, so that a schedule does not wait for all of them.
     private final ConcurrencyLimiter writes;
 
-    LargeBatchTurns(Shards shards, long heapBytes) {
+    LargeBatchTurns(Shards shards, MemoryAccount memory) {
         this.shards = shards;
-        int turns = Math.toIntExact(Math.max(1, heapBytes / HEAP_BYTES_PER_TURN));
+        this.memory = memory;
+        int turns = Math.toIntExact(Math.max(1, memory.heapBytes() / HEAP_BYTES_PER_TURN));
         this.limiter = new ConcurrencyLimiter(turns);
         this.writes = new ConcurrencyLimiter(turns);
     }
@@ -40,12 +52,12 @@ final class LargeBatchTurns {
     /// Runs `work` on the loop of `caller`, after earlier work of this purpose. It may never run
     /// if the node shuts down.
     ///
-    /// @param work must not wait for another turn. Its turn ends when it completes, or earlier if it runs its
-    ///             argument. Then it must keep no large records
-    <T> Promise<T> run(Shard caller, Purpose purpose, Function<Runnable, Promise<T>> work) {
+    /// @param work must not wait for another turn. Its turn ends when it completes. It may shrink the reservation
+    <T> Promise<T> run(Shard caller, Purpose purpose, Function<Reservation, Promise<T>> work) {
         var result = new Promise<T>();
         var first = shards.all().getFirst();
-        Supplier<Promise<Boolean>> turn = () -> shards.call(caller, first, _ -> begin(work, result), () -> false);
+        Supplier<Promise<Boolean>> turn =
+                () -> shards.call(caller, first, _ -> begin(caller, work, result), () -> false);
         Supplier<Promise<Boolean>> queued = () -> limiter.submit(turn, () -> false);
         Shards.execute(first, () -> {
             // only the limiters wait for the end of a turn
@@ -54,15 +66,19 @@ final class LargeBatchTurns {
         return result;
     }
 
-    private static <T> Promise<Boolean> begin(Function<Runnable, Promise<T>> work, Promise<T> result) {
-        var ended = new Promise<Boolean>();
-        Runnable end = () -> {
-            if (!ended.isDone()) ended.complete(true);
-        };
-        work.apply(end).thenAccept(value -> {
-            end.run();
-            result.complete(value);
-        });
-        return ended;
+    private <T> Promise<Boolean> begin(Shard caller, Function<Reservation, Promise<T>> work, Promise<T> result) {
+        return reserve(caller)
+                .flatMap(reservation -> work.apply(reservation).map(value -> {
+                    reservation.close();
+                    result.complete(value);
+                    return true;
+                }));
+    }
+
+    private Promise<Reservation> reserve(Shard caller) {
+        var reservation = memory.newReservation(MemoryAccount.Purpose.REQUEST);
+        long bytes = Math.min(TURN_BYTES, memory.maxReservationBytes());
+        return MemoryWait.reserve(reservation, bytes, caller.loop(), MEMORY_RETRY_NS)
+                .flatMap(granted -> granted.bytes() > 0 ? Promise.completed(granted) : reserve(caller));
     }
 }

@@ -54,7 +54,7 @@ final class RedrivenRecords {
                         new VisibleRecords.Missing(result.equals(AcquireResult.NOTHING) ? UNDECIDED : result));
             case SliceReader.Result.Found(var slice) -> {
                 var batches = new VisibleRecords.InFile(slice);
-                var converting = source.context().coldReads().run(source.shard(), () -> convert(batches), CORRUPT);
+                var converting = source.context().coldReads().run(source.shard(), () -> convert(batches), LATER);
                 yield converting.orElseGet(() -> Promise.completed(LATER)).map(result -> {
                     batches.release();
                     return result;

@@ -46,6 +46,8 @@ final class TraitsReader {
 
     private static final Result CORRUPT = new Missing(new AcquireResult.Refused(Errors.CORRUPT_MESSAGE));
 
+    private static final Result BUSY = new Missing(new AcquireResult.Nothing(BUSY_DELAY_NS));
+
     private final DeliverySource source;
 
     TraitsReader(DeliverySource source) {
@@ -74,10 +76,10 @@ final class TraitsReader {
                 var parser = new Parser(first, maxRecords);
                 var parsing = source.context()
                         .coldReads()
-                        .run(source.shard(), () -> parser.parse(batches), CORRUPT)
+                        .run(source.shard(), () -> parser.parse(batches), BUSY)
                         .orElseGet(() -> {
                             batches.release();
-                            return Promise.completed(new Missing(new AcquireResult.Nothing(BUSY_DELAY_NS)));
+                            return Promise.completed(BUSY);
                         });
                 yield parsing.map(result -> {
                     source.headers().onSeen(parser.ignored);

@@ -6,7 +6,9 @@ import io.millrace.model.Clock;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.metrics.Reservation;
 import io.millrace.model.record.AddressedRecords;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.BatchCompressor;
@@ -14,6 +16,7 @@ import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.LogRecord.Header;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.net.MemoryWait;
 import io.millrace.queue.sharestate.DeadLetterTopics.Target;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
@@ -75,6 +78,9 @@ final class DeadLetterWriter implements DeadLetters {
     /// The most bytes of records that are read at once, unless one is larger. That is more than a batch, because
     /// compressed records have to be decompressed from the beginning of their batch each time.
     private static final long READ_BYTES = 4 << 20;
+
+    /// A write that gets no memory in this time fails, and is repeated.
+    private static final long MEMORY_TIMEOUT_NS = 10_000_000_000L;
 
     /// Dead records that are closer to each other than this are read together.
     private static final long MAX_GAP = 1_000;
@@ -172,6 +178,9 @@ final class DeadLetterWriter implements DeadLetters {
         private final LongConsumer onProgress;
         private final Promise<Errors> result = new Promise<>();
 
+        /// For the records that were read last.
+        private final Reservation memory;
+
         private Copy(
                 Shard owner,
                 Partition source,
@@ -180,6 +189,7 @@ final class DeadLetterWriter implements DeadLetters {
                 Topic target,
                 LongConsumer onProgress) {
             this.owner = owner;
+            this.memory = owner.memory().newReservation(MemoryAccount.Purpose.REQUEST);
             this.source = source;
             this.id = id;
             for (var range : records) dead.put(range.offsets().first(), range);
@@ -189,6 +199,7 @@ final class DeadLetterWriter implements DeadLetters {
         }
 
         private Promise<Errors> run() {
+            result.thenAccept(_ -> memory.close());
             readFrom(0);
             return result;
         }
@@ -200,8 +211,14 @@ final class DeadLetterWriter implements DeadLetters {
                 result.complete(Errors.NONE);
                 return;
             }
-            reader.read(owner, source, offsets, this::isDead, READ_BYTES, packing(toDeadLetters()))
+            memory.close();
+            long bytes = Math.min(2 * READ_BYTES, owner.memory().maxReservationBytes());
+            MemoryWait.reserve(memory, bytes, owner.loop(), MEMORY_TIMEOUT_NS)
+                    .flatMap(granted -> granted.bytes() == 0
+                            ? Promise.<Chunk>completed(new Chunk.Failed(Errors.REQUEST_TIMED_OUT))
+                            : reader.read(owner, source, offsets, this::isDead, READ_BYTES, packing(toDeadLetters())))
                     .thenAccept(chunk -> {
+                        memory.resize(chunk.heapBytes());
                         switch (chunk) {
                             case Chunk.Records(var records, long next) -> write(records, 0, next);
                             case Chunk.Failed(var code) when code == Errors.CORRUPT_MESSAGE -> writeUnreadable(offsets);

@@ -11,6 +11,7 @@ import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.model.DeliveryCounts;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
@@ -64,7 +65,7 @@ abstract class DeliveryNodeTest {
     /// The result of further writes to the dead-letter topic.
     Errors deadLetterError = Errors.NONE;
 
-    LookaheadMemory memory = new LookaheadMemory(64 << 20);
+    LookaheadMemory memory = new LookaheadMemory(64 << 20, MemoryAccount.UNLIMITED);
 
     @SuppressWarnings("NullAway.Init")
     ShardFixture fixture;

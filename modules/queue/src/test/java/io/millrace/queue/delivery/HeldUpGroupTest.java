@@ -16,6 +16,7 @@ import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.model.DeliveryCounts;
 import io.millrace.model.DeliveryStall;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.LogRecord;
@@ -174,7 +175,7 @@ class HeldUpGroupTest extends DeliveryNodeTest {
 
     @Test
     void withoutMemoryToLookAheadTheGroupSaysSo() {
-        memory = new LookaheadMemory(0);
+        memory = new LookaheadMemory(0, MemoryAccount.UNLIMITED);
         start();
         set("share.order", "key");
         for (int i = 0; i < 5; i++) append("x".repeat(10_000), "", "");

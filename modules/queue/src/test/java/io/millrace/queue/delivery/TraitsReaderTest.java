@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
@@ -40,7 +41,7 @@ class TraitsReaderTest {
                     context,
                     new DeliverySettingsCache(shard, context.configs()),
                     new DeliveryMetrics(Metrics.NONE),
-                    new LookaheadMemory(0));
+                    new LookaheadMemory(0, MemoryAccount.UNLIMITED));
             var source = new DeliverySource(new SharePartition("app", ShardFixture.ORDERS, 0), fixture.orders(0), loop);
 
             for (long first = 0; first < 3; first++) {

@@ -20,6 +20,7 @@ import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.Promise;
 import io.millrace.model.filter.HeaderFilter;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.queue.api.ShareRequests;
 import io.millrace.replica.append.AppendResult;
 import io.millrace.request.ColdReads;
@@ -114,7 +115,10 @@ class ViewDeliveryTest {
                 fixture.clock);
         var requests = new ShareRequests(
                 new ShareDeliveries(
-                        fixture.shards, context, new DeliveryMetrics(metrics), new LookaheadMemory(1 << 20)),
+                        fixture.shards,
+                        context,
+                        new DeliveryMetrics(metrics),
+                        new LookaheadMemory(1 << 20, MemoryAccount.UNLIMITED)),
                 new SessionLimits(4, 100),
                 _ -> new BrokerClients(_ -> BrokerClient.NO_PEERS));
         a = new ShareMember(fixture, requests, "a", 0, EU);
@@ -264,7 +268,7 @@ class ViewDeliveryTest {
         append("x.");
         var other = fixture.requestContext(
                 ApiKeys.FETCH, 18, new TestConnection(fixture.loops.getFirst()), new TestFrame(ByteBuffer.allocate(0)));
-        assertTrue(other.reserveMemory(1_500 << 10));
+        assertTrue(other.reserveMemory(fixture.memory.availableBytes() - (100 << 10)));
         var refused = a.send(a.request(0));
         fixture.advanceTime(500);
         assertEquals(0, refused.value().responses().size());

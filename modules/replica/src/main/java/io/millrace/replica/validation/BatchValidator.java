@@ -2,6 +2,7 @@ package io.millrace.replica.validation;
 
 import io.millrace.model.Clock;
 import io.millrace.model.filter.HeaderFilter;
+import io.millrace.model.metrics.NoMemoryException;
 import io.millrace.model.record.BatchDecompressor.RecordsTooLarge;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.BatchSelections;
@@ -49,7 +50,8 @@ public final class BatchValidator {
         }
     }
 
-    /// The schemas of the records cannot be read now. The producer may send the batch again.
+    /// The schemas of the records, or the memory for them, are not available now. The producer may send the batch
+    /// again.
     public record Undecided(RecordBatch batch, Refused refusal) implements Result {}
 
     /// The header is valid. The records are still to be checked, away from the event loop.
@@ -147,6 +149,18 @@ public final class BatchValidator {
     ///
     /// @param addressees see `AppendOptions.addressees`
     public Result finish(RecordBatch batch, TopicConfig config, List<HeaderFilter> filters, Set<String> addressees) {
+        try {
+            return finishWithSchemas(batch, config, filters, addressees);
+        } catch (NoMemoryException e) {
+            var reason = String.valueOf(e.getMessage());
+            return e.isLasting()
+                    ? new Invalid(Errors.MESSAGE_TOO_LARGE, reason)
+                    : new Undecided(batch, new Refused(Errors.NOT_ENOUGH_REPLICAS, reason));
+        }
+    }
+
+    private Result finishWithSchemas(
+            RecordBatch batch, TopicConfig config, List<HeaderFilter> filters, Set<String> addressees) {
         if (batch.isAddressed()) {
             var flaw = AddressedBatchCheck.flaw(batch, codecs.reader(), addressees, config.isCompacted());
             if (flaw.isPresent()) return new Invalid(Errors.INVALID_RECORD, flaw.get());

@@ -10,6 +10,7 @@ import io.millrace.logdir.LogSummary;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Replica;
 import io.millrace.tiering.access.StoreAccess;
@@ -142,17 +143,20 @@ public final class StoreCompaction {
         var values = serverValues(access);
         var codecs = access.context().codecs();
         long firstDirty = summary.compaction().end();
+        var memory = access.context().metrics().memory().newReservation(MemoryAccount.Purpose.REQUEST);
         // the other half of the memory for keys is left to the compactions of local logs
         var created = access.onFileThread(() -> Result.of(new BatchCleaner(
                 config,
                 firstDirty,
-                new OffsetMap(
+                OffsetMap.within(
+                        memory,
                         values.get(ServerSettings.CLEANER_KEY_MAP_BYTES) / 2,
                         values.get(ServerSettings.CLEANER_LOAD_FACTOR),
                         Math.max(0, backlog.endOffset() - firstDirty)),
                 codecs.reader(),
                 codecs.filter())));
-        return created.then(cleaner -> collectKeys(manifest, cleaner).then(_ -> clean(manifest, cleaner)));
+        return created.then(cleaner -> collectKeys(manifest, cleaner).then(_ -> clean(manifest, cleaner)))
+                .andFinally(memory::close);
     }
 
     private Task<?> collectKeys(Manifest manifest, BatchCleaner cleaner) {

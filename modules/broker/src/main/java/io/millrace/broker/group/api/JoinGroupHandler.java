@@ -58,11 +58,11 @@ public final class JoinGroupHandler implements ApiHandler<JoinGroupRequestData, 
                 version >= FIRST_VERSION_WITH_MEMBER_ID_REQUIRED,
                 version >= FIRST_VERSION_WITH_SKIP_ASSIGNMENT,
                 reason(request.reason()));
-        return groups.submit(
-                        context.shard(),
-                        request.groupId(),
-                        token -> new Join(token, request.groupId(), member, client, options, joiner))
-                .map(result -> response(context, result, request));
+        // a rebalance may take minutes, so nothing keeps the request: the group has what it needs
+        var group = request.groupId();
+        context.memory().releaseOnceHandedOver();
+        return groups.submit(context.shard(), group, token -> new Join(token, group, member, client, options, joiner))
+                .map(result -> response(context, result, member.memberId()));
     }
 
     /// Version 0 has no rebalance timeout: the session timeout is used for both.
@@ -75,15 +75,14 @@ public final class JoinGroupHandler implements ApiHandler<JoinGroupRequestData, 
         return new JoinOptions(sessionMs, Math.max(rebalanceMs, 0), request.protocolType(), protocols);
     }
 
-    private static JoinGroupResponseData response(
-            RequestContext context, GroupResponse result, JoinGroupRequestData request) {
+    private static JoinGroupResponseData response(RequestContext context, GroupResponse result, String memberId) {
         return switch (result) {
             case Joined joined -> joined(joined);
             case JoinRefused refused -> {
                 context.setErrorMessage(refused.reason());
                 yield refused(context, refused.code(), refused.memberId());
             }
-            case Refused refused -> refused(context, refused.code(), request.memberId());
+            case Refused refused -> refused(context, refused.code(), memberId);
             default -> throw GroupErrorMapping.unexpectedResponse(result);
         };
     }
