@@ -36,7 +36,7 @@ class LogModelTest {
         var given = Long.getLong("millrace.seed");
         if (given != null) return List.of(given);
         var random = new Random();
-        var seeds = new ArrayList<>(List.of(1L, 2L, 3L));
+        var seeds = new ArrayList<>(List.of(1L, 2L, 3L, 1282L));
         for (int i = 0; i < Seeds.count(20); i++) seeds.add(random.nextLong());
         return seeds;
     }

@@ -61,6 +61,22 @@ public final class ProducerSnapshots {
         return null;
     }
 
+    /// Makes the snapshot at `offset` durable. False if there is none, or it is invalid.
+    public static boolean syncIfValid(PartitionDir partitionDir, long offset) throws IOException {
+        var file = file(partitionDir, offset);
+        if (!partitionDir.disk().exists(file)) return false;
+        var bytes = AtomicTextFile.readBytes(partitionDir.disk(), file, Integer.MAX_VALUE);
+        try {
+            var _ = ProducerSnapshot.decode(bytes);
+        } catch (IOException _) {
+            return false;
+        }
+        try (var open = partitionDir.disk().openToRead(file)) {
+            open.sync();
+        }
+        return true;
+    }
+
     /// Restores `producers` from the latest valid snapshot at or before `offset`. Returns its offset: later
     /// batches have to be replayed by the caller. Without a snapshot the table is cleared, and the start of
     /// `segments` returned. Invalid snapshots are deleted.

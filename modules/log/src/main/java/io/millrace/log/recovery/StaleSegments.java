@@ -1,5 +1,6 @@
 package io.millrace.log.recovery;
 
+import io.millrace.log.producer.ProducerSnapshots;
 import io.millrace.disk.BadSectorException;
 import io.millrace.log.SegmentCheckpoint;
 import io.millrace.log.config.LogConfig;
@@ -73,6 +74,8 @@ final class StaleSegments {
         long base = segment.baseOffset();
         var end = SegmentEnd.read(dir.disk(), segment, nextBase, offset -> mayEndAfterGap(segment, offset));
         if (isBeforeStart(segment, end.offset())) {
+            // recovery rebuilds the producers from this segment if a power failure has lost their snapshot
+            if (end.offset() == nextBase && !ProducerSnapshots.syncIfValid(dir, nextBase)) return;
             delete(segments.headMap(base, true), "the log starts at offset " + startOffset);
             return;
         }
