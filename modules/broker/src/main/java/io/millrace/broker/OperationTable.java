@@ -9,6 +9,7 @@ import static io.millrace.client.operation.ActivityOperation.CONDITIONS;
 import static io.millrace.client.operation.ActivityOperation.KEYS;
 import static io.millrace.client.operation.ActivityOperation.READERS;
 import static io.millrace.client.operation.LinkOperation.LINK;
+import static io.millrace.client.operation.MemoryOperation.MEMORY;
 import static io.millrace.client.operation.OwnerChangeOperation.OWNER_CHANGE;
 import static io.millrace.client.operation.OwnerQueryOperation.OWNER_QUERY;
 import static io.millrace.client.operation.StorageOperation.STORAGE;
@@ -47,6 +48,7 @@ import io.millrace.broker.security.AccessControlHandler;
 import io.millrace.broker.security.AccessQuestionHandler;
 import io.millrace.broker.split.SplitRuntime;
 import io.millrace.broker.txn.CutHandler;
+import io.millrace.client.operation.MemoryOperation;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
@@ -169,6 +171,12 @@ final class OperationTable {
         var clients = new ClientListing(
                 recorder, splits.samples(), broker.shards(), broker.shardContext(), broker.accessPolicy());
         var conditions = new ConditionListing(broker.shards(), broker.groups().history(), broker.nodeId());
+        add(
+                MEMORY,
+                Permission.inCluster(Operation.DESCRIBE),
+                Audit.changesNothing(),
+                (context, _) -> Promise.completed(Reply.of(MemoryOperation.Usage.of(
+                        broker.nodeId(), context.shard().memory()))));
         add(
                 CLIENTS,
                 Permission.filteredByHandler(),

@@ -8,6 +8,7 @@ import static io.millrace.client.operation.ActivityOperation.CONDITIONS;
 import static io.millrace.client.operation.ActivityOperation.KEYS;
 import static io.millrace.client.operation.ActivityOperation.READERS;
 import static io.millrace.client.operation.LinkOperation.LINK;
+import static io.millrace.client.operation.MemoryOperation.MEMORY;
 import static io.millrace.client.operation.OwnerChangeOperation.OWNER_CHANGE;
 import static io.millrace.client.operation.OwnerQueryOperation.OWNER_QUERY;
 import static io.millrace.client.operation.StorageOperation.STORAGE;
@@ -30,6 +31,7 @@ import static io.millrace.wire.operation.UndoObstacleOperation.UNDO_OBSTACLE;
 import io.millrace.broker.pause.CandidatesOperation;
 import io.millrace.client.operation.AccessControlOperation.Action;
 import io.millrace.client.operation.AccessStateOperation;
+import io.millrace.client.operation.MemoryOperation;
 import io.millrace.client.operation.OwnerChangeOperation;
 import io.millrace.client.operation.OwnerQueryOperation;
 import io.millrace.coordinator.group.state.GroupCommand.PositionQuery;
@@ -167,6 +169,7 @@ record OperationSample<Q, A>(
                         new AccessQuestionOperation.Question(ben, Operation.READ, ResourceType.TOPIC, TOPIC),
                         new AccessDecision.Derived(true, "a view"),
                         DESCRIBE_CLUSTER),
+                forClients(MEMORY, new Done(), new MemoryOperation.Usage(1, 2, 3, 4, true), DESCRIBE_CLUSTER),
                 forClients(ACCESS_STATE, true, open, NOTHING),
                 forClients(
                         ACCESS_CONTROL, Action.PREPARE, new Done(), ALTER_CLUSTER, "PrepareAccessControl", "cluster"),

@@ -91,7 +91,7 @@ class OperationTableTest {
 
     /// Their tags have any text, or nothing that is read, so no contents are malformed.
     private static final Set<PrivateTag> ANY_CONTENTS =
-            Set.of(PrivateTag.ACCESS_QUESTION, PrivateTag.TOPIC_USE, PrivateTag.DELIVERY_COUNTS);
+            Set.of(PrivateTag.ACCESS_QUESTION, PrivateTag.TOPIC_USE, PrivateTag.DELIVERY_COUNTS, PrivateTag.MEMORY);
 
     @AutoClose
     private final BrokerFixture fixture;

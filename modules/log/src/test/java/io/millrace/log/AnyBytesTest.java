@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.log.directory.LogOpenResult;
 import io.millrace.log.read.TimeLookup;
 import io.millrace.logdir.LogFileNames;
+import io.millrace.model.Seeds;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -25,7 +26,9 @@ class AnyBytesTest {
     /// Random seeds, or the one in `-Dmillrace.seed`.
     static List<Long> seeds() {
         var given = Long.getLong("millrace.seed");
-        return given != null ? List.of(given) : new Random().longs(3).boxed().toList();
+        return given != null
+                ? List.of(given)
+                : new Random(Seeds.any()).longs(3).boxed().toList();
     }
 
     @ParameterizedTest

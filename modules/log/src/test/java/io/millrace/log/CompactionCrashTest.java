@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag("seeds")
 class CompactionCrashTest {
 
-    private final long seed = new Random().nextLong();
+    private final long seed = Seeds.any();
     private final Random random = new Random(seed);
 
     /// A log with its disk.

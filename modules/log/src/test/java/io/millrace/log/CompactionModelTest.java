@@ -45,7 +45,7 @@ class CompactionModelTest {
     static List<Long> seeds() {
         var given = Long.getLong("millrace.seed");
         if (given != null) return List.of(given);
-        var random = new Random();
+        var random = new Random(Seeds.any());
         // with seed 116, a crashed compaction gets further than the next compaction
         var seeds = new ArrayList<>(List.of(1L, 2L, 3L, 116L));
         for (int i = 0; i < Integer.getInteger("millrace.seeds", Seeds.count(20)); i++) seeds.add(random.nextLong());

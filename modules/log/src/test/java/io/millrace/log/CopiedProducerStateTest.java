@@ -9,6 +9,7 @@ import io.millrace.disk.CrashingDisk;
 import io.millrace.log.producer.ProducerStateTable.Check;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Random;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CopiedProducerStateTest {
 
     private final LogFixture leader = new LogFixture();
-    private final long seed = new Random().nextLong();
+    private final long seed = Seeds.any();
     private final Random random = new Random(seed);
     private LogFixture replica = new LogFixture();
 

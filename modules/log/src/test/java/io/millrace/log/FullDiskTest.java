@@ -506,7 +506,7 @@ class FullDiskTest {
     /// records survive, and in the end everything works.
     @Test
     void noAcknowledgedRecordIsLost() throws IOException {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         System.out.println("seed " + seed);
         for (int round = 0; round < Seeds.count(1_000); round++) noAcknowledgedRecordIsLost(seed + round);
     }

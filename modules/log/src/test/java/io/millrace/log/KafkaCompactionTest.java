@@ -3,6 +3,7 @@ package io.millrace.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.log.CompactionFixture.Form;
+import io.millrace.model.Seeds;
 import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,7 +45,7 @@ class KafkaCompactionTest {
     static List<Long> seeds() {
         var given = Long.getLong("millrace.seed");
         if (given != null) return List.of(given);
-        var random = new Random();
+        var random = new Random(Seeds.any());
         var seeds = new ArrayList<>(List.of(1L));
         for (int i = 0; i < 3; i++) seeds.add(random.nextLong());
         return seeds;

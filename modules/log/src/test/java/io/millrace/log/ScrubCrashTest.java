@@ -24,7 +24,7 @@ class ScrubCrashTest {
 
     private static final List<Integer> DAMAGED = List.of(5, 6, 11);
 
-    private final long seed = new Random().nextLong();
+    private final long seed = Seeds.any();
     private final Random random = new Random(seed);
 
     private record Scene(ScrubFixture log, CrashingDisk disk) {

@@ -155,7 +155,7 @@ class ScrubberTest {
 
     @Test
     void anyCorruptionIsFoundAndNothingElseIsLost() throws IOException {
-        long seed = Long.getLong("millrace.seed", System.nanoTime());
+        long seed = Long.getLong("millrace.seed", Seeds.any());
         System.out.println("seed " + seed);
         var random = new Random(seed);
         for (int round = 0; round < 100; round++) {

@@ -45,7 +45,7 @@ class TransactionsModelTest {
     static List<Long> seeds() {
         var given = Long.getLong("millrace.seed");
         if (given != null) return List.of(given);
-        var random = new Random();
+        var random = new Random(Seeds.any());
         var seeds = new ArrayList<>(List.of(1L, 2L, 3L));
         for (int i = 0; i < Seeds.count(20); i++) seeds.add(random.nextLong());
         return seeds;

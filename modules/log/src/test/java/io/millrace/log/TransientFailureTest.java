@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.directory.LogOpenResult;
 import io.millrace.logdir.commit.GroupCommitConfig;
+import io.millrace.model.Seeds;
 import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,7 @@ class TransientFailureTest {
         assertEquals(30, log.durableEnd());
 
         rig.kill();
-        long seed = System.nanoTime();
+        long seed = Seeds.any();
         rig.disk.losePower(new Random(seed));
         disk.refused = _ -> false;
         rig.open();

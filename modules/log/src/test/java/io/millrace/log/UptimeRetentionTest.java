@@ -164,7 +164,7 @@ class UptimeRetentionTest {
     /// was open since each record.
     @Test
     void noSegmentIsDeletedTooEarly() throws IOException {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         System.out.println("seed " + seed);
         for (int round = 0; round < Seeds.count(300); round++) noSegmentIsDeletedTooEarly(seed + round);
     }

@@ -1,11 +1,18 @@
 package io.millrace.model;
 
+import java.util.Random;
 import java.util.stream.LongStream;
 
 /// How many seeds a randomised test runs.
 public final class Seeds {
 
     private Seeds() {}
+
+    /// A seed that differs from run to run. In the tiers that judge a commit it is always the same, so that a
+    /// commit does not fail for a rare defect that it has not caused.
+    public static long any() {
+        return System.getenv("MILLRACE_FIXED_SEEDS") != null ? 1 : new Random().nextLong();
+    }
 
     /// The tier of tests sets a percentage of the usual number. `-Dsim.seeds=` sets the number itself.
     ///

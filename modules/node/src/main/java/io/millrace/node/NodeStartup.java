@@ -367,7 +367,7 @@ final class NodeStartup {
         var reader = new KafkaRecordReader(
                 new DecompressionLimit(local.config().maxDecompressedBytes(), member.configs(), member.quorum()::image),
                 metrics.memory());
-        var scanners = new RecordScannerPool(KafkaBatchDecompressor::new);
+        var scanners = new RecordScannerPool(() -> new KafkaBatchDecompressor(metrics.memory()));
         var codecs = new BatchCodecs(reader, new KafkaBatchCompressor(reader), new KafkaBatchFilter(reader), scanners);
         return new ShardContext(
                 local.config().nodeId(),

@@ -3,6 +3,7 @@ package io.millrace.registry;
 import static io.millrace.registry.RegistryClient.request;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.model.Seeds;
 import io.millrace.registry.rest.RegistryRequest;
 import io.millrace.registry.state.TopicRecord;
 import java.util.LinkedHashMap;
@@ -18,7 +19,7 @@ class CompactedTopicTest {
 
     @Test
     void aRestartedRegistryHasTheSameState() {
-        long seed = System.nanoTime();
+        long seed = Seeds.any();
         var random = new Random(seed);
         for (int round = 0; round < 60; round++) {
             var client = new RegistryClient();

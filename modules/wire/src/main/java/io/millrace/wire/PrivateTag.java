@@ -172,6 +172,7 @@ public enum PrivateTag {
     KEYS(20_142),
     UNDO_OBSTACLE(20_222),
     ACCESS_STATE(20_240),
+    MEMORY(20_360),
 
     /// Asks for DELETE among the authorized operations. It allows the deletion of every topic, but Kafka omits it.
     CLUSTER_DELETE(20_049),

@@ -53,6 +53,7 @@ class StatusScenario {
                         "cluster   1 of 1 node running, \\d+ topics, \\d+ partitions",
                         "survives  the loss of any node: no; .*",
                         "traffic   .*B/s in from \\d+ producers?, .*B/s out to \\d+ consumers?",
+                        "memory    \\d+% used: .*B of state, .*B of requests",
                         "backup    none: there is no object store",
                         "groups    4 of 5 behind",
                         "queues    1 of 1 behind",
@@ -68,7 +69,7 @@ class StatusScenario {
                         "next      queue jobs has jobs, and no workers",
                         " +start its workers; see: millrace why jobs",
                         " +group audit is behind, and has no members",
-                        ">> 3 >>",
+                        ">> 1 >>",
                         " +\\d more in: millrace status --json"),
                 broker.run("status").lines().toList());
     }
@@ -103,7 +104,12 @@ class StatusScenario {
                 "health    unknown, but no problem in what you may see",
                 run.lines().getFirst());
         assertTrue(
-                run.lines().containsAll(List.of("survives  unknown", "backup    unknown", "groups    1 of 1 behind")),
+                run.lines()
+                        .containsAll(List.of(
+                                "survives  unknown",
+                                "memory    unknown",
+                                "backup    unknown",
+                                "groups    1 of 1 behind")),
                 run.out());
         assertTrue(run.err().contains("permission to describe the cluster"), run.err());
         for (var hidden : List.of("audit", "billing", "jobs"))

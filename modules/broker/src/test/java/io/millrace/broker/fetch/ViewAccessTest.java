@@ -8,6 +8,7 @@ import io.millrace.broker.BrokerFixture;
 import io.millrace.disk.FileSlice;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.TopicView;
+import io.millrace.model.Seeds;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.replica.append.AppendResult;
 import io.millrace.request.ColdReads;
@@ -49,7 +50,7 @@ class ViewAccessTest {
     private static final int[] SIZES = {0, 1, 61, 1_000, 40_000, 1 << 20, Integer.MAX_VALUE};
     private static final Uuid EU = new Uuid(5, 5);
 
-    private final long seed = System.nanoTime();
+    private final long seed = Seeds.any();
     private final Random random = new Random(seed);
 
     /// In which ways records were sent.

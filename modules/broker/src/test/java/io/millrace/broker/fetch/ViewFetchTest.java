@@ -12,6 +12,7 @@ import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.Promise;
+import io.millrace.model.Seeds;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.append.AppendResult;
@@ -178,7 +179,7 @@ class ViewFetchTest {
         fixture.applyRecords(
                 new ConfigSet(ConfigResource.topic("orders"), "compression.type", codec),
                 new ConfigSet(ConfigResource.topic("orders"), "message.timestamp.type", timestampType));
-        long seed = System.nanoTime();
+        long seed = Seeds.any();
         var random = new Random(seed);
         var followed = new ArrayList<String>();
         long end = 0;

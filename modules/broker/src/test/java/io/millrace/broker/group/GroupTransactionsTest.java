@@ -13,6 +13,7 @@ import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
+import io.millrace.model.Seeds;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.TransactionMarker;
 import io.millrace.replica.Partition;
@@ -350,7 +351,7 @@ class GroupTransactionsTest {
 
     @Test
     void theNextCoordinatorReturnsTheSameOffsets() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         fixture.runAll();
         for (int step = 0; step < 400; step++) {

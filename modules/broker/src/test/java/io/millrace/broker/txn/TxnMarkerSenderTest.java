@@ -12,6 +12,7 @@ import io.millrace.coordinator.txn.WriteMarkersTask;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.Promise;
+import io.millrace.model.Seeds;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.rpc.BrokerClient.Outcome;
@@ -211,7 +212,7 @@ class TxnMarkerSenderTest {
 
     @Test
     void everyPartitionGetsItsMarkerDespiteLeaderChangesAndErrors() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         int partitions = 8;
         create(new int[partitions]);

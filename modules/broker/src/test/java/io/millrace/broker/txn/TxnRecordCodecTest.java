@@ -19,6 +19,7 @@ import io.millrace.coordinator.txn.TxnResponse;
 import io.millrace.coordinator.txn.TxnState;
 import io.millrace.coordinator.txn.TxnStateMachine;
 import io.millrace.coordinator.txn.WriteMarkersTask;
+import io.millrace.model.Seeds;
 import io.millrace.model.statemachine.Effect;
 import io.millrace.model.statemachine.Ephemeral;
 import io.millrace.request.coordinator.KafkaFieldWriter;
@@ -153,7 +154,7 @@ class TxnRecordCodecTest {
     /// Decoding returns the encoded record, for all records of a random run of the state machine.
     @Test
     void everyRecordSurvivesEncodingAndDecoding() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         var machine = new TxnStateMachine(TxnCoordinatorConfig.defaults());
         var known = new ArrayList<ProducerIdAndEpoch>(List.of(ProducerIdAndEpoch.NONE));
@@ -203,7 +204,7 @@ class TxnRecordCodecTest {
 
     @Test
     void anyBytesAreDecodedOrRejected() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         var good = TxnRecordCodec.encode(
                 new TransactionChanged(transaction(

@@ -4,6 +4,7 @@ import io.millrace.cli.cluster.ToleranceOutput;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.client.cluster.ClusterState;
+import io.millrace.client.operation.MemoryOperation;
 import io.millrace.client.queue.QueueDescription;
 import io.millrace.client.status.ClusterStatus;
 import io.millrace.client.status.GroupBacklog;
@@ -17,14 +18,16 @@ import picocli.CommandLine.Command;
 /// `millrace status`: shows on one screen how the cluster is, and what to do next.
 @Command(
         name = "status",
-        description = "Show health, traffic, the largest backlogs, the age of the backup, and what to do next.",
+        description = "Show health, traffic, memory, the largest backlogs, the age of the backup, and what to do next.",
         footer = {
             "",
             "Health is healthy, degraded, unavailable or unknown. Exits with 1 if it is degraded or unavailable.",
             "Traffic is that of the last 10 to 20 seconds. A question mark stands for a figure that is unknown.",
+            "Memory is that of the fullest node.",
             "The text is cut to one screen; the JSON has all groups, queues and steps.",
             "JSON: {\"health\",\"nodes\",\"runningNodes\",\"topics\",\"partitions\",\"faultTolerance\",",
             "  \"traffic\":{\"inBytesPerSecond\",\"producers\",\"outBytesPerSecond\",\"consumers\",\"complete\"},",
+            "  \"memory\":[{\"node\",\"stateBytes\",\"requestBytes\",\"availableBytes\",\"hasWaitingRequests\"}],",
             "  \"backup\":{\"location\",\"ageMs\"},\"groups\":[{\"group\",\"lag\",\"members\"}],",
             "  \"queues\":[{\"name\",\"ready\",\"inFlight\",\"retrying\",\"dead\",\"oldestAgeMs\",\"workerCount\"}],",
             "  \"next\":[{\"finding\",\"action\"}],\"gaps\"}"
@@ -54,6 +57,7 @@ public final class Status extends AdminCommand {
                 "partitions", ClusterState.countPartitions(state.topics()),
                 "faultTolerance", new ToleranceOutput(status.tolerance()).toJson(),
                 "traffic", status.traffic() == null ? null : toJson(status.traffic()),
+                "memory", status.memory() == null ? null : Json.array(status.memory(), Status::toJson),
                 "backup", status.storage() == null ? null : toJson(status.storage(), nowMs),
                 "groups", status.groups() == null ? null : Json.array(status.groups(), Status::toJson),
                 "queues", status.queues() == null ? null : Json.array(status.queues(), queue -> toJson(queue, nowMs)),
@@ -68,6 +72,15 @@ public final class Status extends AdminCommand {
                 "outBytesPerSecond", traffic.out().bytesPerSecond(),
                 "consumers", traffic.out().clients(),
                 "complete", traffic.isComplete());
+    }
+
+    private static Object toJson(MemoryOperation.Usage usage) {
+        return Json.object(
+                "node", usage.node(),
+                "stateBytes", usage.stateBytes(),
+                "requestBytes", usage.requestBytes(),
+                "availableBytes", usage.availableBytes(),
+                "hasWaitingRequests", usage.hasWaiters());
     }
 
     private static Object toJson(StorageStatus storage, long nowMs) {

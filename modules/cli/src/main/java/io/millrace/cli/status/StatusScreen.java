@@ -37,6 +37,7 @@ record StatusScreen(CommandContext context, ClusterStatus status, long nowMs) {
         line("cluster", size());
         line("survives", tolerance == null ? UNKNOWN : ToleranceText.summary(tolerance));
         line("traffic", traffic());
+        line("memory", memory());
         line("backup", backup());
         line("groups", countBehind(status.groups(), GroupBacklog::lag));
         line("queues", countBehind(status.queues(), StatusScreen::length));
@@ -84,6 +85,20 @@ record StatusScreen(CommandContext context, ClusterStatus status, long nowMs) {
                         ByteSizeFormat.format(flow.bytesPerSecond()),
                         direction,
                         CountFormat.format(flow.clients(), client));
+    }
+
+    /// Of the fullest node.
+    private String memory() {
+        var all = status.memory();
+        if (all == null || all.isEmpty()) return UNKNOWN;
+        var fullest = all.getFirst();
+        return "%d%% used%s: %s of state, %s of requests%s"
+                .formatted(
+                        fullest.usedPercent(),
+                        status.state().nodes().size() > 1 ? " on node " + fullest.node() : "",
+                        ByteSizeFormat.format(fullest.stateBytes()),
+                        ByteSizeFormat.format(fullest.requestBytes()),
+                        fullest.hasWaiters() ? ", and further requests wait" : "");
     }
 
     private String backup() {
@@ -148,16 +163,14 @@ record StatusScreen(CommandContext context, ClusterStatus status, long nowMs) {
         if (steps.isEmpty())
             line("next", status.gaps().isEmpty() ? "nothing to do" : "nothing to do, as far as could be checked");
         var label = "next";
-        for (var step : steps.stream().limit(MAX_ROWS).toList()) {
+        int shown = steps.size() > MAX_ROWS ? MAX_ROWS - 1 : steps.size();
+        for (var step : steps.subList(0, shown)) {
             line(label, step.finding());
             line("", "  " + context.replaceProgramName(step.action()));
             label = "";
         }
-        if (steps.size() > MAX_ROWS)
-            line(
-                    "",
-                    context.replaceProgramName(
-                            "%d more in: millrace status --json".formatted(steps.size() - MAX_ROWS)));
+        if (shown < steps.size())
+            line("", context.replaceProgramName("%d more in: millrace status --json".formatted(steps.size() - shown)));
     }
 
     private void print(Table table) {

@@ -5,9 +5,8 @@ import io.millrace.client.ClientException;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
-import io.millrace.client.operation.ActivityOperation;
-import io.millrace.model.activity.ClientQuery;
 import io.millrace.wire.PrivateTag;
+import io.millrace.wire.operation.PrivateOperation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -44,7 +45,8 @@ public final class NodeSurvey {
     }
 
     /// The answers of the nodes that respond and know the question.
-    public <A> List<A> askAll(ActivityOperation<A> operation, ClientQuery query)
+    public <Q, A> List<A> askAll(
+            PrivateOperation<Q, A, DescribeClusterRequestData, DescribeClusterResponseData> operation, Q query)
             throws IOException, InterruptedException {
         var request = operation.request(query);
         var answers = new ArrayList<A>();

@@ -2,6 +2,7 @@ package io.millrace.client.status;
 
 import io.millrace.client.cluster.ClusterProblem;
 import io.millrace.client.cluster.ClusterState;
+import io.millrace.client.operation.MemoryOperation;
 import io.millrace.client.queue.QueueDescription;
 import io.millrace.client.storage.StorageStatus;
 import io.millrace.model.tolerance.ToleranceReport;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param problems the causes before their effects
 /// @param groups   the consumer groups, the largest lag first
 /// @param queues   the longest queue first
+/// @param memory   of the nodes that tell it, the fullest first
 /// @param gaps     what could not be checked and why, in sentences
 public record ClusterStatus(
         ClusterState state,
@@ -26,6 +28,7 @@ public record ClusterStatus(
         @Nullable List<GroupBacklog> groups,
         @Nullable List<QueueDescription> queues,
         @Nullable StorageStatus storage,
+        @Nullable List<MemoryOperation.Usage> memory,
         List<String> gaps) {
 
     /// How well the nodes and partitions are. Lag is a matter of applications, and does not count.

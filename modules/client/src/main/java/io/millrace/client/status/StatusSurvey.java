@@ -14,6 +14,7 @@ import io.millrace.client.config.ClusterFeatures;
 import io.millrace.client.config.ClusterFeatures.ClusterLevels;
 import io.millrace.client.deadletter.RedriveProgress;
 import io.millrace.client.group.GroupCatalog;
+import io.millrace.client.operation.MemoryOperation;
 import io.millrace.client.queue.QueueCounts;
 import io.millrace.client.queue.QueueDescription;
 import io.millrace.client.queue.QueueQueries;
@@ -22,6 +23,7 @@ import io.millrace.client.storage.StorageRequests;
 import io.millrace.client.storage.StorageStatus;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.activity.ClientQuery;
+import io.millrace.wire.operation.Done;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +52,7 @@ public final class StatusSurvey {
 
     private final RequestSender kafka;
     private final Set<String> gaps = new LinkedHashSet<>();
+    private @Nullable NodeSurvey survey;
 
     private StatusSurvey(RequestSender kafka) {
         this.kafka = new LimitedSender(kafka, kafka.isTimeoutChosen() ? kafka.timeout() : DEFAULT_LIMIT);
@@ -83,10 +86,12 @@ public final class StatusSurvey {
         if (open != null) open.ifPresent(problems::add);
         var traffic = find("The traffic is", this::traffic);
         var storage = find("The backup is", this::storage);
+        var memory = find("The use of memory is", this::memory);
         var catalog = find("Groups and queues are", () -> catalog(state));
         var queues = catalog == null ? null : find("The queues are", () -> queues(catalog));
         var groups = catalog == null ? null : find("The groups are", () -> groups(catalog));
-        return new ClusterStatus(state, problems, tolerance, traffic, groups, queues, storage, List.copyOf(gaps));
+        return new ClusterStatus(
+                state, problems, tolerance, traffic, groups, queues, storage, memory, List.copyOf(gaps));
     }
 
     /// Null if the query fails.
@@ -103,9 +108,22 @@ public final class StatusSurvey {
     }
 
     private Traffic traffic() throws IOException, InterruptedException {
-        var clients = ClientList.of(new NodeSurvey(kafka), ClientQuery.of("", ""));
+        var clients = ClientList.of(survey(), ClientQuery.of("", ""));
         gaps.addAll(clients.gaps());
         return Traffic.of(clients);
+    }
+
+    private List<MemoryOperation.Usage> memory() throws IOException, InterruptedException {
+        return survey().askAll(MemoryOperation.MEMORY, new Done()).stream()
+                .sorted(Comparator.comparingLong(MemoryOperation.Usage::usedPercent)
+                        .reversed())
+                .toList();
+    }
+
+    /// One for all questions, so that a silent node costs its time only once.
+    private NodeSurvey survey() throws IOException, InterruptedException {
+        if (survey == null) survey = new NodeSurvey(kafka);
+        return survey;
     }
 
     private StorageStatus storage() throws IOException, InterruptedException {

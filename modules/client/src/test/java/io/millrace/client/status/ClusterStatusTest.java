@@ -22,6 +22,6 @@ class ClusterStatusTest {
     private static Health healthWith(@Nullable StorageStatus storage) {
         var quorum = new ClusterState.Quorum(Optional.of(1), List.of(1));
         var state = new ClusterState(List.of(), List.of(), Optional.of(quorum));
-        return new ClusterStatus(state, List.of(), null, null, null, null, storage, List.of()).health();
+        return new ClusterStatus(state, List.of(), null, null, null, null, storage, null, List.of()).health();
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.coordinator.assign.GroupSpec.Member;
 import io.millrace.coordinator.assign.GroupSpec.Topic;
+import io.millrace.model.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +87,7 @@ class AssignorTest {
     /// most one, and repeating the assignment moves nothing.
     @Test
     void anyGroupGetsABalancedAssignment() {
-        long seed = Long.getLong("seed", new Random().nextLong());
+        long seed = Long.getLong("seed", Seeds.any());
         var random = new Random(seed);
         for (int run = 0; run < 3_000; run++) {
             boolean isEqual = random.nextBoolean();

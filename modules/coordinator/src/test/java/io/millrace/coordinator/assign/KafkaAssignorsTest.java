@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.coordinator.assign.GroupSpec.Member;
 import io.millrace.coordinator.assign.GroupSpec.Topic;
+import io.millrace.model.Seeds;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +32,7 @@ class KafkaAssignorsTest {
     private static final int GROUPS = 500;
     private static final int CHANGES = 20;
 
-    private final long seed = Long.getLong("seed", new Random().nextLong());
+    private final long seed = Long.getLong("seed", Seeds.any());
     private final Random random = new Random(seed);
 
     /// What the assignments of one assignor cost in total.

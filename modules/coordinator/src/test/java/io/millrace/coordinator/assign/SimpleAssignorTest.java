@@ -26,7 +26,7 @@ class SimpleAssignorTest {
     private static final Uuid ORDERS = new Uuid(1, 1);
     private static final Uuid BILLS = new Uuid(2, 2);
 
-    private final long seed = Long.getLong("seed", new Random().nextLong());
+    private final long seed = Long.getLong("seed", Seeds.any());
     private final Random random = new Random(seed);
 
     private static GroupSpec group(int members, int partitions) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.Seeds;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ class RandomDeliveryTest {
 
     @Test
     void aRandomRunDeliversEverything() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         run(seed);
     }
 

@@ -42,7 +42,7 @@ class RandomConsumersTest {
 
     @Test
     void everyPartitionHasAtMostOneOwner() {
-        long seed = Long.getLong("seed", new Random().nextLong());
+        long seed = Long.getLong("seed", Seeds.any());
         int runs = System.getProperty("seed") == null ? RUNS : 1;
         for (int run = 0; run < runs; run++) {
             try {

@@ -42,7 +42,7 @@ class RandomGroupsTest {
 
     @Test
     void ownershipIsExclusiveAndOffsetsAreKept() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         for (int run = 0; run < RUNS; run++) {
             try {
                 new Story(new Random(seed + run)).run();

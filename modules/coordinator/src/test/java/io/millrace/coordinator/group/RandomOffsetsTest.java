@@ -11,6 +11,7 @@ import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.OffsetsFetched;
 import io.millrace.coordinator.group.state.TopicPartitions;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
+import io.millrace.model.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ class RandomOffsetsTest {
 
     @Test
     void theLastCommittedOffsetInTheLogWins() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         for (int run = 0; run < RUNS; run++) {
             try {
                 new Story(new Random(seed + run)).run();

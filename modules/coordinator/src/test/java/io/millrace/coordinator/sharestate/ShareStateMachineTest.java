@@ -23,6 +23,7 @@ import io.millrace.coordinator.sharestate.ShareResponse.Found;
 import io.millrace.coordinator.sharestate.ShareResponse.Refused;
 import io.millrace.model.HeapSize;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.Seeds;
 import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.statemachine.Effect.Reply;
 import io.millrace.model.statemachine.Effect.RunTask;
@@ -290,7 +291,7 @@ class ShareStateMachineTest {
     /// Any requests, with restarts from any part of the log that pruning leaves: what was acknowledged stays so.
     @Test
     void acknowledgedStatesAreNeverTakenBack() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         restartWith(new ShareCoordinatorConfig(5, 10_000, 40, 10, 10_000, 5_000));
         submit(new Initialize(1, FIRST, 0, 0));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.OffsetRange;
+import io.millrace.model.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,7 @@ class StateBatchesTest {
     /// Compares with a map from each offset to its state.
     @Test
     void anyChangesGiveTheStateOfEachOffset() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         for (int round = 0; round < 2_000; round++) {
             var expected = new TreeMap<Long, StateBatch>();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,12 +27,12 @@ class RandomTransactionsTest {
     private final List<Runnable> network = new ArrayList<>();
     private final Map<String, Boolean> reportedOutcomes = new HashMap<>();
     private final HashSet<String> all = new HashSet<>();
-    private Random random = new Random();
+    private Random random = new Random(Seeds.any());
     private TxnStateMachineHost shard = new TxnStateMachineHost();
 
     @Test
     void eachTransactionIsCommittedOnAllPartitionsOrOnNone() {
-        long first = Long.getLong("sim.seed", new Random().nextInt(1 << 30));
+        long first = Long.getLong("sim.seed", new Random(Seeds.any()).nextInt(1 << 30));
         int seeds = Integer.getInteger("sim.seeds", 100);
         int committed = 0;
         for (long seed = first; seed < first + seeds; seed++) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.millrace.model.Seeds;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -408,7 +409,7 @@ class HttpListenerTest {
 
     @Test
     void randomBytesDoNotDisturbOthers() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Seeds.any();
         var random = new Random(seed);
         var parts = new String[] {
             "GET ", "POST ", "/a", " HTTP/1.1", "\r\n", "\n", "Content-Length: ", "3", "\r\n\r\n", "chunked",

@@ -1,9 +1,9 @@
 package io.millrace.log.recovery;
 
-import io.millrace.log.producer.ProducerSnapshots;
 import io.millrace.disk.BadSectorException;
 import io.millrace.log.SegmentCheckpoint;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.producer.ProducerSnapshots;
 import io.millrace.log.segment.Segment;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.Seeds;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -18,7 +19,7 @@ class OffsetMapTest {
 
     @Test
     void itHasTheLastOffsetOfEveryKey() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         System.out.println("seed " + seed);
         var random = new Random(seed);
         var map = new OffsetMap(24 * 5_000, 0.9, Long.MAX_VALUE);

@@ -10,6 +10,7 @@ import io.millrace.log.Log;
 import io.millrace.log.ReadCommittedResult;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -130,7 +131,7 @@ class TransactionIndexTest {
         assertEquals(1050, aborted.size());
         var log = rig.rig.log();
         long end = log.endOffset();
-        long seed = Long.getLong("millrace.seed", System.nanoTime());
+        long seed = Long.getLong("millrace.seed", Seeds.any());
         System.out.println("seed " + seed);
         var random = new Random(seed);
         for (int i = 0; i < 300; i++) {

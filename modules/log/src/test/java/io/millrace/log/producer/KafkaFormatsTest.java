@@ -14,6 +14,7 @@ import io.millrace.log.directory.LogDirDependencies;
 import io.millrace.log.directory.LogDirLimits;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.LogOpenResult;
+import io.millrace.model.Seeds;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
@@ -91,7 +92,7 @@ class KafkaFormatsTest {
 
     @Test
     void segmentAndIndexesAreWhatKafkaWouldWrite() throws IOException {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         System.out.println("seed " + seed);
         var random = new Random(seed);
         var directory = openDirectory();

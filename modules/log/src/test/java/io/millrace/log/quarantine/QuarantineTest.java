@@ -12,6 +12,7 @@ import io.millrace.log.Log;
 import io.millrace.log.LogFixture;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
@@ -136,7 +137,7 @@ class QuarantineTest {
     /// Base offset and leader epoch of a batch are not covered by its checksum, and not damaged here.
     @Test
     void afterAnyCorruptionTheLogOpensAndServesTheValidBatches() throws IOException {
-        long seed = Long.getLong("millrace.seed", System.nanoTime());
+        long seed = Long.getLong("millrace.seed", Seeds.any());
         System.out.println("seed " + seed);
         var random = new Random(seed);
         var bytes = fill();

@@ -8,6 +8,7 @@ import io.millrace.log.LogFixture;
 import io.millrace.log.UncompressedRecordReader;
 import io.millrace.log.index.TimeIndex;
 import io.millrace.logdir.LogFileNames;
+import io.millrace.model.Seeds;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
@@ -28,7 +29,7 @@ class TimeLookupTest {
     private record Written(long offset, long timestampMs, int epoch) {}
 
     static List<Long> seeds() {
-        var random = new Random();
+        var random = new Random(Seeds.any());
         var seeds = new ArrayList<Long>();
         for (int i = 0; i < 12; i++) seeds.add(random.nextLong());
         return seeds;

@@ -8,6 +8,7 @@ import io.millrace.disk.ForwardingDisk;
 import io.millrace.disk.MemoryDisk;
 import io.millrace.disk.TestClock;
 import io.millrace.log.segment.UnevictedBytes.Verified;
+import io.millrace.model.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ class UnevictedBytesTest {
     /// However many there are, and whichever of them came back with the readahead of an earlier read.
     @Test
     void noEvictedByteStaysKnown() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Seeds.any();
         var random = new Random(seed);
         var evicted = new ArrayList<Integer>();
         for (int limit = 100 * BLOCK; limit < 1000 * BLOCK; limit += 100 * BLOCK) {

@@ -452,7 +452,7 @@ class ControllerCommandCodecTest {
 
     @Test
     void randomBytesAreDecodedOrRejected() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         for (int round = 0; round < Seeds.count(30_000); round++) {
             var command = ControllerCommandCodec.encode(COMMANDS.get(random.nextInt(COMMANDS.size())));

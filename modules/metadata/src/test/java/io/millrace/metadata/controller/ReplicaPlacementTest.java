@@ -16,6 +16,7 @@ import io.millrace.metadata.command.TopicCommand.CreationDefaults;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicPartitionRef;
+import io.millrace.model.Seeds;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,7 +31,7 @@ class ReplicaPlacementTest {
 
     @Test
     void replicasAreSpreadOverRacks() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         for (int round = 0; round < 200; round++) {
             int racks = 2 + random.nextInt(3);
@@ -50,7 +51,7 @@ class ReplicaPlacementTest {
 
     @Test
     void leadersAndReplicasAreSpreadEvenly() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         for (int round = 0; round < 200; round++) {
             int nodes = 1 + random.nextInt(7);

@@ -370,7 +370,7 @@ class MetadataRecordCodecTest {
 
     @Test
     void randomBytesAreDecodedOrRejected() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         int read = 0;
         var cluster = new RandomCluster(seed);

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 public final class Reservation implements AutoCloseable {
 
     private static final Runnable NOT_WAITING = () -> {};
+    private static final Duration FILE_THREAD_TIMEOUT = Duration.ofSeconds(10);
 
     private final MemoryAccount account;
     private final Purpose purpose;
@@ -61,6 +62,20 @@ public final class Reservation implements AutoCloseable {
             throw e;
         }
         return stopWaiting();
+    }
+
+    /// The same for a file thread. It does not wait for long, since the holder of the memory may need a file
+    /// thread.
+    ///
+    /// @param what such as "a record"
+    /// @throws NoMemoryException if the bytes do not come
+    public void growOrThrow(long added, String what) {
+        try {
+            if (growWithin(added, FILE_THREAD_TIMEOUT)) return;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        throw new NoMemoryException(what, added, !canGrow(added));
     }
 
     /// Whether the account could give so many more bytes if other work ended.

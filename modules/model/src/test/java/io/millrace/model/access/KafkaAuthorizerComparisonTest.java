@@ -2,6 +2,7 @@ package io.millrace.model.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.model.Seeds;
 import io.millrace.model.access.Acl.Permission;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -42,7 +43,7 @@ class KafkaAuthorizerComparisonTest {
     private static final List<String> PRINCIPALS = List.of("User:anna", "User:bill", "User:*");
     private static final List<String> HOSTS = List.of("10.0.0.7", "10.0.0.8", "*");
 
-    private final long seed = new Random().nextLong();
+    private final long seed = Seeds.any();
     private final Random random = new Random(seed);
 
     private <T> T any(List<T> values) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.Seeds;
 import io.millrace.model.filter.HeaderFilter.Result;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -138,7 +139,7 @@ class HeaderFilterTest {
 
     @Test
     void anyTextIsParsedOrRefused() {
-        long seed = System.nanoTime();
+        long seed = Seeds.any();
         var random = new Random(seed);
         var words = new String[] {
             "a", "\"b c\"", "'x'", "5", "-1.5", "=", "!=", "<", ">=", "(", ")", ",", "AND", "OR", "NOT", "IN", "EXISTS",

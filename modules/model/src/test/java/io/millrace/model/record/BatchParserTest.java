@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.Seeds;
 import io.millrace.model.record.BatchParser.Parsed;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /// Valid batches are parsed; anything else gets a documented error code, and never an exception.
 class BatchParserTest {
 
-    private final long seed = System.nanoTime();
+    private final long seed = Seeds.any();
     private final Random random = new Random(seed);
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.OffsetRange;
+import io.millrace.model.Seeds;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -57,7 +58,7 @@ class RecordOffsetsTest {
 
     @Test
     void damagedRecordsNeverCauseAnotherException() {
-        long seed = System.nanoTime();
+        long seed = Seeds.any();
         var random = new Random(seed);
         for (int i = 0; i < 20_000; i++) {
             var batch = batch();

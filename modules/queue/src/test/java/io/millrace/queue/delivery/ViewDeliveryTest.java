@@ -19,6 +19,7 @@ import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.Promise;
+import io.millrace.model.Seeds;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.queue.api.ShareRequests;
@@ -305,7 +306,7 @@ class ViewDeliveryTest {
     void everyRecordOfTheViewIsDelivered(String name, String value) throws IOException {
         set(name, value);
         set("share.delivery.count.limit", "10");
-        long seed = System.nanoTime();
+        long seed = Seeds.any();
         var random = new Random(seed);
         var expected = new TreeSet<Long>();
         var accepted = new TreeSet<Long>();

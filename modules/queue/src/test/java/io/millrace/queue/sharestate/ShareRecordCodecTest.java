@@ -16,6 +16,7 @@ import io.millrace.coordinator.sharestate.ShareRecord.Update;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.Seeds;
 import io.millrace.model.record.LogRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -135,7 +136,7 @@ class ShareRecordCodecTest {
 
     @Test
     void anyBytesAreDecodedOrRejected() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         LogRecord good = ShareRecordCodec.encode(SNAPSHOT, 0);
         for (int i = 0; i < 50_000; i++) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.json.JsonValues;
+import io.millrace.model.Seeds;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
@@ -162,7 +163,7 @@ class AvroSchemaTest {
 
     @Test
     void damagedRecordsOfTheAvroLibraryAreMismatchesAndNotExceptions() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Seeds.any();
         var random = new Random(seed);
         var schema = new Schema.Parser().parse(ORDER);
         var parsed = parse(ORDER);

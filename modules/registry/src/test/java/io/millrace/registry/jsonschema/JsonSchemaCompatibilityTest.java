@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.Seeds;
 import io.millrace.registry.jsonschema.bundle.Draft;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.ParsedSchema;
@@ -233,7 +234,7 @@ class JsonSchemaCompatibilityTest {
     /// If there are no obstacles, all data that the old schema allows must be allowed by the new one.
     @Test
     void whatIsCalledCompatibleCanBeRead() {
-        long seed = System.nanoTime();
+        long seed = Seeds.any();
         var random = new Random(seed);
         var documents = new ArrayList<String>();
         for (int i = 0; i < 60; i++) documents.add(randomValue(random, 2));

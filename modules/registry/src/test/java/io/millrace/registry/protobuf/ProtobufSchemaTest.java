@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.json.JsonValues;
 import io.millrace.model.CpuTime;
+import io.millrace.model.Seeds;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
@@ -173,7 +174,7 @@ class ProtobufSchemaTest {
 
     @Test
     void anyBytesGiveAResultAndNoException() {
-        long seed = System.nanoTime();
+        long seed = Seeds.any();
         var random = new Random(seed);
         var order = parse(ORDER);
         var valid = bytes("00 0807 1203010203 1a0e 0a0161 1209 09 000000000000f83f 2a0134 3a02 0801 4001 4a02ffff");

@@ -3,6 +3,7 @@ package io.millrace.registry.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.millrace.model.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -14,7 +15,7 @@ class PersistentMapTest {
     /// After any changes it has what a map of the JDK has, and older copies have what they had.
     @Test
     void copiesDoNotInfluenceEachOther() {
-        long seed = System.nanoTime();
+        long seed = Seeds.any();
         var random = new Random(seed);
         for (int round = 0; round < 100; round++) {
             var map = PersistentMap.<Integer, String>empty();

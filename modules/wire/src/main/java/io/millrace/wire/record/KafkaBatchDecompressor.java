@@ -1,5 +1,6 @@
 package io.millrace.wire.record;
 
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.BatchDecompressor;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
@@ -39,9 +40,21 @@ public final class KafkaBatchDecompressor implements BatchDecompressor {
     private final @Nullable Codec[] codecs = new Codec[CODECS];
 
     private final boolean[] isUnavailable = new boolean[CODECS];
+    private final MemoryAccount memory;
     private @Nullable Codec current;
     private long remainingBytes;
     private int maxBytes;
+
+    /// Without a limit for the memory of large chunks.
+    public KafkaBatchDecompressor() {
+        this(MemoryAccount.UNLIMITED);
+    }
+
+    /// [#next] waits for the memory of a chunk above 512 KiB, and throws a `NoMemoryException` if it does not
+    /// come.
+    public KafkaBatchDecompressor(MemoryAccount memory) {
+        this.memory = memory;
+    }
 
     @Override
     public boolean start(RecordBatch batch, int maxBytes) throws MalformedRecords {
@@ -80,10 +93,10 @@ public final class KafkaBatchDecompressor implements BatchDecompressor {
         current = null;
     }
 
-    private static Codec create(int number) {
+    private Codec create(int number) {
         return switch (number) {
             case GZIP -> new GzipCodec();
-            case SNAPPY -> new SnappyCodec();
+            case SNAPPY -> new SnappyCodec(memory);
             case LZ4 -> new Lz4Codec();
             case ZSTD -> new ZstdCodec();
             default -> throw new IllegalArgumentException("no compression codec has number " + number);

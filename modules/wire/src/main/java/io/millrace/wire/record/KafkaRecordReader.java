@@ -1,12 +1,10 @@
 package io.millrace.wire.record;
 
 import io.millrace.model.metrics.MemoryAccount;
-import io.millrace.model.metrics.NoMemoryException;
 import io.millrace.model.metrics.Reservation;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
-import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -16,9 +14,6 @@ public final class KafkaRecordReader implements RecordReader {
 
     /// A larger record is decompressed only with a reservation. Event loops leave such records to file threads.
     public static final int MAX_SMALL_RECORD_BYTES = 4 << 20;
-
-    /// The holder of the memory may itself wait for a file thread, so file threads do not wait for ever.
-    private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(10);
 
     private final IntSupplier limit;
     private final MemoryAccount memory;
@@ -30,7 +25,7 @@ public final class KafkaRecordReader implements RecordReader {
         this(() -> maxDecompressedBytes, MemoryAccount.UNLIMITED);
     }
 
-    /// A reader that waits for the memory of each large record, and throws [NoMemoryException] if it does not
+    /// A reader that waits for the memory of each large record, and throws a `NoMemoryException` if it does not
     /// come.
     ///
     /// @param limit the maximum decompressed size; asked for each batch, on the thread that reads it
@@ -75,11 +70,6 @@ public final class KafkaRecordReader implements RecordReader {
     /// Takes `wantedBytes`, or the most that one reservation can have if that is at least `minBytes`.
     private void reserve(Reservation reservation, long minBytes, long wantedBytes) {
         long bytes = Math.max(minBytes, Math.min(wantedBytes, memory.maxReservationBytes()));
-        try {
-            if (reservation.growWithin(bytes, MEMORY_TIMEOUT)) return;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
-        throw new NoMemoryException("a decompressed record", bytes, !reservation.canGrow(bytes));
+        reservation.growOrThrow(bytes, "a decompressed record");
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.wire.record;
 
+import io.millrace.model.metrics.MemoryAccount;
+import io.millrace.model.metrics.Reservation;
 import io.millrace.model.record.BatchDecompressor.RecordsTooLarge;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import java.io.IOException;
@@ -28,12 +30,17 @@ final class SnappyCodec implements KafkaBatchDecompressor.Codec {
     private static final int MAX_RATIO = 22;
 
     private final ByteBuffer reused = ByteBuffer.allocateDirect(REUSED_BYTES);
+
+    /// For a larger chunk. It is not on the heap, but the JVM allows only as much direct memory as heap.
+    private final Reservation memory;
+
     private ByteBuffer compressed = reused;
     private int maxBytes;
     private boolean hasChunks;
 
     /// @throws SnappyError when the native library cannot be loaded
-    SnappyCodec() {
+    SnappyCodec(MemoryAccount account) {
+        this.memory = account.newReservation(MemoryAccount.Purpose.REQUEST);
         Snappy.maxCompressedLength(0);
     }
 
@@ -99,6 +106,8 @@ final class SnappyCodec implements KafkaBatchDecompressor.Codec {
             if (bytes < 0 || bytes > (long) MAX_RATIO * chunk.remaining())
                 throw malformed("%d bytes cannot be %d".formatted(chunk.remaining(), bytes));
             if (bytes > maxBytes) throw new RecordsTooLarge(maxBytes);
+            memory.close();
+            if (bytes > REUSED_BYTES) memory.growOrThrow(bytes, "a chunk of snappy");
             var piece = bytes <= REUSED_BYTES ? reused.clear() : ByteBuffer.allocateDirect(bytes);
             Snappy.uncompress(chunk, piece);
             return piece;
@@ -109,6 +118,7 @@ final class SnappyCodec implements KafkaBatchDecompressor.Codec {
 
     @Override
     public void end() {
+        memory.close();
         compressed = reused;
     }
 

@@ -26,6 +26,7 @@ import io.millrace.coordinator.group.state.ConsumerGroupRecord.TargetAssignmentM
 import io.millrace.coordinator.group.state.GroupCommand.Client;
 import io.millrace.coordinator.group.state.OpaqueBytes;
 import io.millrace.coordinator.group.state.OwnedPartitions;
+import io.millrace.model.Seeds;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -205,7 +206,7 @@ class ConsumerGroupRecordCodecTest {
 
     @Test
     void anyBytesAreDecodedOrRejected() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         var good = List.of(
                 new CurrentMemberAssignment("g", "m", new CurrentAssignment(5, 4, State.REVOKING, SOME, ONE)),

@@ -15,6 +15,7 @@ import io.millrace.coordinator.group.state.GroupRecord.OffsetDeleted;
 import io.millrace.coordinator.group.state.GroupRecord.PendingMemberAdded;
 import io.millrace.coordinator.group.state.GroupRecord.StoredMember;
 import io.millrace.coordinator.group.state.OpaqueBytes;
+import io.millrace.model.Seeds;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -138,7 +139,7 @@ class GroupRecordCodecTest {
 
     @Test
     void anyBytesAreDecodedOrRejected() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         for (int i = 0; i < 50_000; i++) {
             var record = GroupRecordCodec.encode(group("inst", 60_000, 123), 0);

@@ -404,7 +404,7 @@ class ShareGroupTest {
     /// has a member, and each member has a partition.
     @Test
     void noPartitionAndNoMemberIsForgotten() {
-        long seed = Long.getLong("seed", new Random().nextLong());
+        long seed = Long.getLong("seed", Seeds.any());
         for (int run = 0; run < Seeds.count(100); run++) {
             var random = new Random(seed + run);
             shard = new GroupStateMachineHost();

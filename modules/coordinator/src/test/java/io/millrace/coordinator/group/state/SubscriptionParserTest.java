@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.millrace.coordinator.group.GroupStateMachineHost;
+import io.millrace.model.Seeds;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -29,7 +30,7 @@ class SubscriptionParserTest {
 
     @Test
     void anyBytesAreParsedWithoutAnError() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         for (int i = 0; i < 20_000; i++) {
             var bytes = random.nextBoolean()

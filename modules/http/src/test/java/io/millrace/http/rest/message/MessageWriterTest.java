@@ -10,6 +10,7 @@ import io.millrace.json.JsonOutput;
 import io.millrace.json.JsonText;
 import io.millrace.json.JsonValue.JsonString;
 import io.millrace.json.JsonValues;
+import io.millrace.model.Seeds;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
@@ -90,7 +91,7 @@ final class MessageWriterTest {
 
     @Test
     void aMessageThatWasReadIsWrittenWithTheSameBytes() throws Problem {
-        long seed = new Random().nextLong();
+        long seed = Seeds.any();
         var random = new Random(seed);
         var parts = new String[] {
             "{", "}", "\"a\"", ":", "1", "0", ".", " ", "[", "]", ",", "true", "\n", "\\", "é", "😀", "-"

@@ -3,6 +3,7 @@ package io.millrace.http.rest.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.model.Seeds;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class PlainJsonTextTest {
     /// Several bytes are compared at once.
     @Test
     void everyPositionCounts() {
-        long seed = System.nanoTime();
+        long seed = Seeds.any();
         var random = new Random(seed);
         for (int i = 0; i < 100_000; i++) {
             var text = new StringBuilder("x".repeat(random.nextInt(30)));

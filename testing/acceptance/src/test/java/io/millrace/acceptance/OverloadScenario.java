@@ -1,0 +1,192 @@
+package io.millrace.acceptance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/// Many clients together want more memory than a node with the smallest default heap has. Small writes go on, each
+/// client is served in the end, and all memory comes back. The node exits if it runs out of memory.
+@MillraceOnly("Kafka has no account of memory")
+@Tag("full")
+@Tag("protocol")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class OverloadScenario {
+
+    private static final int WIDE_PARTITIONS = 1_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    @SuppressWarnings("NullAway.Init")
+    private BrokerProcess broker;
+
+    private final List<RawConnection> connections = new ArrayList<>();
+
+    @BeforeAll
+    void start() throws Exception {
+        broker = BrokerProcess.start(new Millrace(Millrace.launcher(), " -Xmx256m"), Map.of(), BrokerSetup.Detour.NONE);
+        try (var admin = broker.admin()) {
+            admin.createTopics(List.of(
+                            new NewTopic("small", 1, (short) 1),
+                            new NewTopic("wide", WIDE_PARTITIONS, (short) 1),
+                            new NewTopic("later", 4, (short) 1)
+                                    .configs(Map.of("delivery.delay", "on", "delivery.delay.ms", "100")),
+                            new NewTopic("recompressed", 4, (short) 1).configs(Map.of("compression.type", "lz4"))))
+                    .all()
+                    .get();
+        }
+    }
+
+    @AfterEach
+    void allMemoryComesBack() throws IOException {
+        assertSmallWritesSucceed();
+        for (var connection : connections) connection.close();
+        connections.clear();
+        Await.until("no request to have memory", () -> requestBytes() == 0);
+    }
+
+    @AfterAll
+    void stop() {
+        broker.close();
+    }
+
+    @Test
+    void waitingFetchesLeaveMemoryToOtherRequests() throws IOException {
+        var partitions = IntStream.range(0, WIDE_PARTITIONS)
+                .mapToObj(index -> new FetchRequestData.FetchPartition().setPartition(index))
+                .toList();
+        var fetch = new FetchRequestData()
+                .setMinBytes(1)
+                .setMaxBytes(1 << 20)
+                .setMaxWaitMs(600_000)
+                .setTopics(List.of(
+                        new FetchRequestData.FetchTopic().setTopic("wide").setPartitions(partitions)));
+        for (int i = 0; i < 250; i++) connect().send(ApiKeys.FETCH, 4, fetch);
+        Await.until("fetches to wait", () -> requestBytes() > 20 << 20);
+
+        assertSmallWritesSucceed();
+        assertEquals(30_000, describe(30_000, 10).topics().size());
+    }
+
+    @Test
+    void clientsThatDoNotReadLoseTheirConnectionsInsteadOfLockingOthersOut() throws IOException {
+        var request = metadata(400, 20_000);
+        for (int i = 0; i < 16; i++) {
+            var stalled = connect();
+            stalled.socket().setReceiveBufferSize(4 << 10);
+            stalled.send(ApiKeys.METADATA, 12, request);
+        }
+        assertSmallWritesSucceed();
+        Await.until("a request that needs the memory of the responses", () -> {
+            try {
+                return describe(400, 30_000).topics().size() == 400;
+            } catch (IOException _) {
+                return false; // as after a disconnect, a client asks again
+            }
+        });
+        try (var in = broker.httpUri("/metrics").toURL().openStream()) {
+            var metrics = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            assertTrue(Pattern.compile("closed_total\\{reason=.answers_stalled.\\} [1-9]")
+                    .matcher(metrics)
+                    .find());
+            assertTrue(metrics.contains("millrace_memory_bytes{use=\"available\"}"));
+        }
+    }
+
+    @Test
+    void largeRecordsOfManyProducersAreAllStored() throws Exception {
+        var value = new SimpleRecord(System.currentTimeMillis(), null, ByteBuffer.allocate(60_000_000));
+        var batch = MemoryRecords.withRecords(Compression.zstd().build(), value);
+        var writes = new ArrayList<Callable<Boolean>>();
+        for (var topic : List.of("later", "recompressed"))
+            for (int partition = 0; partition < 3; partition++) writes.add(write(topic, partition, batch));
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var results = writes.stream().map(threads::submit).toList();
+            assertSmallWritesSucceed();
+            for (var result : results) assertTrue(result.get());
+        }
+        var rpc = connect();
+        for (int partition = 0; partition < 3; partition++) {
+            var fetch = BatchRequests.fetchRequest("later", partition, 0, 100, 1 << 20);
+            Await.until(
+                    "the delayed record",
+                    () -> BatchRequests.onlyPartition(rpc.<FetchResponseData>call(
+                                            ApiKeys.FETCH, BatchRequests.FETCH_BY_NAME, fetch))
+                                    .highWatermark()
+                            == 2);
+        }
+    }
+
+    /// Retries as a producer does.
+    private Callable<Boolean> write(String topic, int partition, MemoryRecords batch) throws IOException {
+        var rpc = connect();
+        return () -> {
+            Await.until("a large record to be stored", () -> {
+                var error = Errors.forCode(
+                        BatchRequests.send(rpc, topic, partition, batch).errorCode());
+                assertTrue(error == Errors.NONE || error == Errors.NOT_ENOUGH_REPLICAS, error.name());
+                return error == Errors.NONE;
+            });
+            return true;
+        };
+    }
+
+    private static MetadataRequestData metadata(int topics, int nameChars) {
+        var names = IntStream.range(0, topics)
+                .mapToObj(i -> new MetadataRequestData.MetadataRequestTopic().setName(i + "x".repeat(nameChars)))
+                .toList();
+        return new MetadataRequestData().setTopics(names).setAllowAutoTopicCreation(false);
+    }
+
+    private MetadataResponseData describe(int topics, int nameChars) throws IOException {
+        return connect().call(ApiKeys.METADATA, 12, metadata(topics, nameChars));
+    }
+
+    private void assertSmallWritesSucceed() throws IOException {
+        var rpc = connect();
+        for (int i = 0; i < 10; i++)
+            assertEquals(
+                    0,
+                    BatchRequests.send(rpc, "small", 0, BatchRequests.uncompressed("a"))
+                            .errorCode());
+    }
+
+    private RawConnection connect() throws IOException {
+        var connection = RawConnection.connect(broker.port(), TIMEOUT);
+        connections.add(connection);
+        return connection;
+    }
+
+    /// Rounded down, since the question itself takes a little.
+    private long requestBytes() {
+        var status = String.join("", broker.run("status", "--json"));
+        var found = Pattern.compile("\"requestBytes\":(\\d+)").matcher(status);
+        assertTrue(found.find(), status);
+        return Long.parseLong(found.group(1)) >> 16 << 16;
+    }
+}
