@@ -48,7 +48,8 @@ public final class CoordinatorSettings {
     public static final ConfigKey<Integer> OFFSETS_COMMIT_TIMEOUT_MS = ConfigKey.ofInt(
                     "offsets.commit.timeout.ms", 5_000)
             .allow(v -> v >= 1, "1 or more milliseconds")
-            .doc("How long a change to a group or its offsets may take to commit.");
+            .doc(
+                    "How long a change to a group or its offsets may take to commit. A large change gets a second more for each MiB, up to 20.");
 
     public static final ConfigKey<Integer> GROUP_MIN_SESSION_MS = ConfigKey.ofInt("group.min.session.timeout.ms", 6_000)
             .allow(v -> v >= 0, "0 or more milliseconds")

@@ -23,6 +23,7 @@ final class BudgetCauses {
             ApiKeys.OFFSET_COMMIT.name, GROUPS,
             ApiKeys.TXN_OFFSET_COMMIT.name, GROUPS,
             ApiKeys.JOIN_GROUP.name, MEMBERS,
+            ApiKeys.SYNC_GROUP.name, MEMBERS,
             ApiKeys.CONSUMER_GROUP_HEARTBEAT.name, MEMBERS,
             ApiKeys.SHARE_GROUP_HEARTBEAT.name, MEMBERS,
             ApiKeys.STREAMS_GROUP_HEARTBEAT.name, MEMBERS);

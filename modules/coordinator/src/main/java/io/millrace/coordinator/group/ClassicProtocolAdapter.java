@@ -30,7 +30,6 @@ import io.millrace.coordinator.group.state.RecordSizeLimits;
 import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
 import io.millrace.coordinator.group.state.TargetAssignmentRules;
 import io.millrace.coordinator.group.state.TimerKeys;
-import io.millrace.model.ByteSizeText;
 import io.millrace.model.statemachine.Decision;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -71,8 +70,7 @@ final class ClassicProtocolAdapter {
         if (!RecordSizeLimits.fits(join.options(), context.config())) {
             return Decision.reply(
                     join.token(),
-                    GroupResponse.JoinRefused.atLimit("the subscription of a member takes more than the limit of "
-                            + ByteSizeText.format(context.config().sizes().maxStoredBytes())));
+                    GroupResponse.JoinRefused.atLimit(RecordSizeLimits.subscriptionTooLarge(context.config())));
         }
         var subscription = ConsumerProtocolCodec.parseSubscription(
                 join.options().protocols().getFirst().metadata());

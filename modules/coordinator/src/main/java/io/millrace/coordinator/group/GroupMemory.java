@@ -127,6 +127,10 @@ public final class GroupMemory {
     }
 
     private static long addedBytes(Group group, Join join) {
+        if (group instanceof ConsumerGroup consumers) {
+            var known = consumers.member(join.memberRef().memberId());
+            return RecordSizeLimits.bytes(join.options()) - (known == null ? 0 : known.metadataBytes());
+        }
         if (!(group instanceof ClassicGroup classic)) return 0;
         var instanceId = join.memberRef().instanceId();
         var id = instanceId == null ? join.memberRef().memberId() : classic.staticMemberId(instanceId);

@@ -85,6 +85,13 @@ class LargeGroupsTest {
     }
 
     @Test
+    void aLargerSubscriptionGetsAnErrorThatEndsTheConsumer() {
+        var topics = IntStream.range(0, 30_000).mapToObj("warehouse.public.customer_order_history_%05d"::formatted);
+        var consumer = new TestGroupConsumer("anna", topics.toArray(String[]::new));
+        assertEquals(Errors.GROUP_MAX_SIZE_REACHED, consumer.heartbeat(new GroupStateMachineHost()));
+    }
+
+    @Test
     void knownMembersCannotGrowFarBeyondTheBudget() {
         var host = new GroupStateMachineHost(DEFAULTS, 6 << 20);
         var leader = assertInstanceOf(Joined.class, join(host, 2, 100).getFirst());

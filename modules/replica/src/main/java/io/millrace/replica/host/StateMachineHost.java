@@ -56,6 +56,13 @@ public final class StateMachineHost<C, R, A> {
     /// their heartbeats arrive within this time.
     private static final long HEARTBEAT_GRACE_MS = 2_000;
 
+    /// A response waits a second longer for each so many bytes that were written with it. Otherwise a large group
+    /// with slow replicas would time out, rebalance, and write the same again, for ever.
+    private static final long BYTES_PER_EXTRA_SECOND = 1 << 20;
+
+    /// With the default timeout, the response still comes before Kafka's clients give up after 30 s.
+    private static final long MAX_EXTRA_SECONDS = 20;
+
     private static final long NOT_WRITTEN = Long.MAX_VALUE;
 
     private final StateMachine<C, R, A> machine;
@@ -89,7 +96,7 @@ public final class StateMachineHost<C, R, A> {
     private static final class PendingReply<A> {
         private final Promise<A> promise;
         private final A response;
-        private final long deadlineNs;
+        private long deadlineNs;
         private long commitOffset;
 
         private PendingReply(Promise<A> promise, A response, long deadlineNs, long commitOffset) {
@@ -112,7 +119,7 @@ public final class StateMachineHost<C, R, A> {
     }
 
     /// @param refusal       converts an error code to a response
-    /// @param commitTimeout how long a response waits for its commit at most; then the request gets
+    /// @param commitTimeout how long a response waits for the commit of a small write; then the request gets
     ///                      `REQUEST_TIMED_OUT`, though the command may still take effect
     /// @param taskExecutor  runs the machine's background tasks
     public StateMachineHost(
@@ -194,10 +201,12 @@ public final class StateMachineHost<C, R, A> {
         try {
             long end = log.append(List.copyOf(unwritten));
             unwritten.clear();
+            long extraSeconds = Math.min(MAX_EXTRA_SECONDS, log.lastAppendBytes() / BYTES_PER_EXTRA_SECOND);
             for (var each = awaitingCommit.descendingIterator(); each.hasNext(); ) {
                 var reply = each.next();
                 if (reply.commitOffset != NOT_WRITTEN) break;
                 reply.commitOffset = end;
+                reply.deadlineNs += TimeUnit.SECONDS.toNanos(extraSeconds);
             }
             for (var task : pendingTasks) if (task.commitOffset == NOT_WRITTEN) task.commitOffset = end;
             isWritten = true;

@@ -27,6 +27,11 @@ public interface StateMachineLog<R> {
     /// @throws IOException the disk failed. The host is closed then, and the partition has to go offline.
     long append(List<List<R>> decisions) throws IOException;
 
+    /// The size of what the last [#append] has written.
+    default long lastAppendBytes() {
+        return 0;
+    }
+
     /// One past the last record of the log.
     long endOffset();
 

@@ -35,6 +35,12 @@ class StateMachineHostTest {
         private int wanted;
         private int applied;
         private int givenUp;
+        private long appendBytes;
+
+        @Override
+        public long lastAppendBytes() {
+            return appendBytes;
+        }
 
         @Override
         public Errors checkAvailable() {
@@ -215,6 +221,22 @@ class StateMachineHostTest {
         assertFalse(second.isDone());
         host.onHighWatermark(2);
         assertEquals("2", second.value());
+    }
+
+    @Test
+    void aLargeWriteHasLongerToCommitAndSoHaveTheResponsesBehindIt() throws IOException {
+        open();
+        log.appendBytes = 30 << 20;
+        var large = host.submit(Count::new);
+        host.flush();
+        log.appendBytes = 0;
+        var behind = host.submit(Count::new);
+        host.flush();
+        loop.advanceTime(24_000);
+        assertFalse(large.isDone() || behind.isDone());
+        loop.advanceTime(1_000);
+        assertEquals("REQUEST_TIMED_OUT", large.value());
+        assertEquals("REQUEST_TIMED_OUT", behind.value());
     }
 
     @Test

@@ -5,7 +5,6 @@ import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.PurgePoint;
-import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
@@ -370,6 +369,8 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
     /// Adapts the partition to the interface of [StateMachineHost].
     private final class CoordinatorPartition implements StateMachineLog<R> {
 
+        private long lastAppendBytes;
+
         private @Nullable Partition partition;
 
         /// Responses are refused in two cases, even if they need no record, so that clients get no stale members
@@ -404,13 +405,20 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
         public long append(List<List<R>> decisions) throws IOException {
             var builder = new CoordinatorBatchBuilder<>(kind, clock);
             decisions.forEach(builder::add);
-            for (var batch : builder.batches()) appendBatch(batch);
+            lastAppendBytes = 0;
+            for (var batch : builder.batches()) appendBatch(new RecordBatch(batch.build(), 0));
             return endOffset();
         }
 
-        private void appendBatch(BatchBuilder builder) throws IOException {
+        @Override
+        public long lastAppendBytes() {
+            return lastAppendBytes;
+        }
+
+        private void appendBatch(RecordBatch batch) throws IOException {
             if (partition == null) throw new IOException("the partition is not open");
-            if (partition.append(new RecordBatch(builder.build(), 0)).isEmpty())
+            lastAppendBytes += batch.sizeBytes();
+            if (partition.append(batch).isEmpty())
                 throw new IOException("partition %s-%d is offline".formatted(kind.topic(), index), partition.failure());
         }
 

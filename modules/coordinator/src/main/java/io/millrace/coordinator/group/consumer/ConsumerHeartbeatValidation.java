@@ -28,7 +28,7 @@ public final class ConsumerHeartbeatValidation {
                     "ServerAssignor is '%s', but this cluster has only %s"
                             .formatted(assignor, String.join(", ", supported)));
         }
-        return RecordSizeLimits.fits(heartbeat, config) ? null : RecordSizeLimits.NAMES_TOO_LONG;
+        return RecordSizeLimits.refusal(heartbeat, config);
     }
 
     /// Names the first field with an invalid value, and says why; empty if there is none.

@@ -38,8 +38,8 @@ public final class ShareHeartbeatRules {
         var invalidField = invalidField(heartbeat);
         if (!invalidField.isEmpty())
             return Decision.reply(heartbeat.token(), new Refused(Errors.INVALID_REQUEST, invalidField));
-        if (!RecordSizeLimits.fits(heartbeat, context.config()))
-            return Decision.reply(heartbeat.token(), RecordSizeLimits.NAMES_TOO_LONG);
+        var tooLarge = RecordSizeLimits.refusal(heartbeat, context.config());
+        if (tooLarge != null) return Decision.reply(heartbeat.token(), tooLarge);
         boolean isJoining = heartbeat.epoch() == ConsumerGroupMember.JOIN_GROUP_EPOCH;
         if (group == null && isJoining) group = new ShareGroup(heartbeat.group(), new GroupOffsets());
         if (!(group instanceof ShareGroup shareGroup))

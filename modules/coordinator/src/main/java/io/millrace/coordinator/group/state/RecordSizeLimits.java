@@ -70,8 +70,9 @@ public final class RecordSizeLimits {
         return true;
     }
 
-    /// Whether the member's metadata fits into its record.
-    public static boolean fits(GroupCommand.ConsumerGroupHeartbeat heartbeat, GroupCoordinatorConfig config) {
+    /// Why the member's metadata does not fit into its record; null if it does.
+    public static @Nullable Refused refusal(
+            GroupCommand.ConsumerGroupHeartbeat heartbeat, GroupCoordinatorConfig config) {
         var memberUpdate = heartbeat.memberUpdate();
         boolean fit = fits(heartbeat.group())
                 && fits(heartbeat.memberRef().memberId())
@@ -79,24 +80,34 @@ public final class RecordSizeLimits {
                 && fits(heartbeat.client().id())
                 && fits(memberUpdate.rack())
                 && fits(memberUpdate.regex());
-        return fit && fits(memberUpdate.topics(), maxTextBytes(memberUpdate.regex()), config);
+        return fit ? refusal(memberUpdate.topics(), maxTextBytes(memberUpdate.regex()), config) : NAMES_TOO_LONG;
     }
 
     /// The same for a member of a share group.
-    public static boolean fits(ShareGroupCommand.ShareGroupHeartbeat heartbeat, GroupCoordinatorConfig config) {
-        return fits(heartbeat.group())
+    public static @Nullable Refused refusal(
+            ShareGroupCommand.ShareGroupHeartbeat heartbeat, GroupCoordinatorConfig config) {
+        boolean fit = fits(heartbeat.group())
                 && fits(heartbeat.memberId())
                 && fits(heartbeat.client().id())
-                && fits(heartbeat.rack())
-                && fits(heartbeat.topics(), 0, config);
+                && fits(heartbeat.rack());
+        return fit ? refusal(heartbeat.topics(), 0, config) : NAMES_TOO_LONG;
     }
 
     /// @param topics     null for none
     /// @param otherBytes the size of what is stored with them
-    private static boolean fits(@Nullable Set<String> topics, long otherBytes, GroupCoordinatorConfig config) {
-        if (topics == null) return otherBytes <= config.sizes().maxStoredBytes();
-        for (var topic : topics) if (!fits(topic)) return false;
-        return otherBytes + bytes(topics) <= config.sizes().maxStoredBytes();
+    private static @Nullable Refused refusal(
+            @Nullable Set<String> topics, long otherBytes, GroupCoordinatorConfig config) {
+        var names = topics == null ? Set.<String>of() : topics;
+        for (var topic : names) if (!fits(topic)) return NAMES_TOO_LONG;
+        return otherBytes + bytes(names) <= config.sizes().maxStoredBytes()
+                ? null
+                : new Refused(Errors.GROUP_MAX_SIZE_REACHED, subscriptionTooLarge(config));
+    }
+
+    /// Why one member of a consumer or share group is refused.
+    public static String subscriptionTooLarge(GroupCoordinatorConfig config) {
+        return "the subscription of one member takes more than the limit of %s; divide the topics among several groups"
+                .formatted(ByteSizeText.format(config.sizes().maxStoredBytes()));
     }
 
     /// Whether a classic member's protocols fit into its record.
