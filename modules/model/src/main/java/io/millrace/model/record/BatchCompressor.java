@@ -1,5 +1,6 @@
 package io.millrace.model.record;
 
+import io.millrace.model.record.BatchDecompressor.RecordsTooLarge;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -17,6 +18,14 @@ public interface BatchCompressor {
     /// @throws MalformedRecords when the batch cannot be decompressed or parsed
     default Optional<ByteBuffer> recompress(RecordBatch batch, int codec, int level) throws MalformedRecords {
         return recompress(batch, codec, level, UnaryOperator.identity());
+    }
+
+    /// The same, but it may give up, so that a small batch cannot fill the memory.
+    ///
+    /// @throws RecordsTooLarge if the new batch has far more than `maxBytes`
+    default Optional<ByteBuffer> recompressWithin(RecordBatch batch, int codec, int level, int maxBytes)
+            throws MalformedRecords, RecordsTooLarge {
+        return recompress(batch, codec, level);
     }
 
     /// The same with a change of each record, in order. Only one record at a time is in memory.

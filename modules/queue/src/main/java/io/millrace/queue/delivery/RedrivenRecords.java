@@ -9,12 +9,12 @@ import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.model.record.TransactionMarker;
+import io.millrace.replica.config.TopicConfig;
+import io.millrace.wire.record.KafkaBatchCompressor;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +32,8 @@ final class RedrivenRecords {
 
     /// No further batch is converted when the result has this size.
     private static final int ENOUGH_BYTES = 512 << 10;
+
+    private static final int MAX_RUN_BYTES = 1 << 20;
 
     private static final VisibleRecords.Result CORRUPT =
             new VisibleRecords.Missing(new AcquireResult.Refused(Errors.CORRUPT_MESSAGE));
@@ -71,7 +73,9 @@ final class RedrivenRecords {
                 if (!batch.isRedriven() || out.size() >= ENOUGH_BYTES) break;
                 var flaw = BatchParser.validateStored(batch);
                 if (!flaw.isEmpty()) throw new IOException("corrupt batch: " + flaw);
-                write(batch, batches.isAborted(batch) ? List.of() : visibleRecords(batch), out);
+                var runs = new Runs(batch, out);
+                if (!batches.isAborted(batch)) readVisible(batch, runs);
+                runs.finish();
             }
         } catch (IOException | MalformedRecords e) {
             LOG.warn("partition {}: records that were sent back cannot be read", source.partition(), e);
@@ -80,16 +84,14 @@ final class RedrivenRecords {
         return out.size() == 0 ? LATER : new VisibleRecords.InMemory(ByteBuffer.wrap(out.toByteArray()));
     }
 
-    private List<LogRecord> visibleRecords(RecordBatch batch) throws MalformedRecords {
+    private void readVisible(RecordBatch batch, Runs runs) throws MalformedRecords {
         var filter = source.filter();
-        var records = new ArrayList<LogRecord>();
         source.context().reader().read(batch, stored -> {
             var record = batch.isControl()
                     ? AddressedRecords.unwrap(stored, source.key().group())
                     : stored;
-            if (record != null && (filter == null || matches(filter, record))) records.add(record.detachedFrom(batch));
+            if (record != null && (filter == null || matches(filter, record))) runs.add(record);
         });
-        return records;
     }
 
     private static boolean matches(HeaderFilter filter, LogRecord record) {
@@ -105,17 +107,60 @@ final class RedrivenRecords {
     }
 
     /// Writes a batch for each run of consecutive records, and a control batch if the last offsets have none.
-    private static void write(RecordBatch original, List<LogRecord> records, ByteArrayOutputStream out) {
-        for (int index = 0; index < records.size(); ) {
-            long offset = records.get(index).offset();
-            var builder = new BatchBuilder().startingAt(offset, original.partitionLeaderEpoch());
-            while (index < records.size() && records.get(index).offset() == offset++) builder.add(records.get(index++));
-            write(builder.build(), out);
+    ///
+    /// A small compressed batch may have large records, or very many. So a run ends when it has [#MAX_RUN_BYTES],
+    /// and is compressed again if it makes the result large.
+    private final class Runs {
+
+        private final RecordBatch original;
+        private final ByteArrayOutputStream out;
+        private BatchBuilder run = new BatchBuilder();
+        private long runBytes;
+        private long firstOffset;
+        private long endOffset = -1;
+
+        Runs(RecordBatch original, ByteArrayOutputStream out) {
+            this.original = original;
+            this.out = out;
         }
-        if (!records.isEmpty() && records.getLast().offset() == original.lastOffset()) return;
-        var end = TransactionMarker.ofNoTransaction(original.maxTimestampMs());
-        end.setBaseOffsetAndEpoch(original.lastOffset(), original.partitionLeaderEpoch());
-        write(end.bytes(), out);
+
+        void add(LogRecord record) {
+            if (record.offset() != endOffset) flush();
+            if (run.isEmpty()) firstOffset = record.offset();
+            run.add(record);
+            runBytes += BatchBuilder.maxSizeOf(record);
+            endOffset = record.offset() + 1;
+            if (runBytes >= MAX_RUN_BYTES) flush();
+        }
+
+        void finish() {
+            flush();
+            if (endOffset == original.endOffset()) return;
+            var end = TransactionMarker.ofNoTransaction(original.maxTimestampMs());
+            end.setBaseOffsetAndEpoch(original.lastOffset(), original.partitionLeaderEpoch());
+            write(end.bytes(), out);
+        }
+
+        private void flush() {
+            if (run.isEmpty()) return;
+            var batch = new RecordBatch(build(), 0);
+            batch.setBaseOffsetAndEpoch(firstOffset, original.partitionLeaderEpoch());
+            write(batch.bytes(), out);
+            run = new BatchBuilder();
+            runBytes = 0;
+        }
+
+        private ByteBuffer build() {
+            int codec = original.codec();
+            if (!original.isCompressed() || out.size() + runBytes <= 2L * MAX_RUN_BYTES) return run.build();
+            try {
+                var compressor = new KafkaBatchCompressor(source.context().reader());
+                return run.compress(compressor, codec, TopicConfig.defaultLevel(codec))
+                        .orElseGet(run::build);
+            } catch (MalformedRecords e) {
+                throw new IllegalStateException("a batch that was just built is malformed", e);
+            }
+        }
     }
 
     private static void write(ByteBuffer batch, ByteArrayOutputStream out) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.coordinator.delivery.AcknowledgeType;
 import io.millrace.coordinator.sharestate.SharePartition;
@@ -16,6 +17,7 @@ import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.AddressedRecords;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.replica.append.TransactionEnd;
 import io.millrace.request.ShardFixture;
 import java.util.ArrayList;
@@ -88,6 +90,26 @@ class RedrivenDeliveryTest extends DeliveryNodeTest {
         assertEquals(List.of("0: 5-5 x1"), a.fetch());
         a.acknowledge(3, 3, AcknowledgeType.RELEASE);
         assertEquals(List.of("3 c"), values(a.send(a.request())));
+    }
+
+    @Test
+    void aLargeRecordStaysCompressed() throws MalformedRecords {
+        fixture.maxDecompressedBytes = 64 << 20;
+        var large = "x".repeat(5 << 20);
+        var batch = new BatchBuilder()
+                .producer(++producerId, (short) 0, 0)
+                .redriven(false)
+                .add(job("small", ""))
+                .add(LogRecord.of(fixture.clock.wallMs(), null, bytes(large)));
+        appendUnchecked(
+                batch.compress(fixture.shardContext.codecs().compressor(), 1, 6).orElseThrow());
+        end(true);
+
+        var response = a.send(a.request(0));
+        assertEquals(List.of("0 small", "1 " + large), values(response));
+        var partition =
+                response.value().responses().iterator().next().partitions().getFirst();
+        assertTrue(partition.records().sizeInBytes() < 100_000);
     }
 
     /// The group reads uncommitted records otherwise.

@@ -261,12 +261,17 @@ public final class BatchValidator {
         try {
             // without the codec's library, the batch stays as the producer compressed it
             var recompressed = codecs.compressor()
-                    .recompress(batch, config.codec(), config.codecLevel())
+                    .recompressWithin(batch, config.codec(), config.codecLevel(), config.maxMessageBytes())
                     .map(bytes -> new RecordBatch(bytes, 0))
                     .orElse(batch);
             if (recompressed.sizeBytes() > config.maxMessageBytes()) return tooLarge(recompressed, config);
             if (config.isLogAppendTime()) recompressed.setLogAppendTime(nowMs);
             return new Valid(recompressed);
+        } catch (RecordsTooLarge _) {
+            return new Invalid(
+                    Errors.MESSAGE_TOO_LARGE,
+                    "with the compression.type of topic %s, the batch exceeds its max.message.bytes of %d"
+                            .formatted(topic, config.maxMessageBytes()));
         } catch (RecordReader.MalformedRecords | IllegalArgumentException e) {
             return new Invalid(Errors.INVALID_RECORD, String.valueOf(e.getMessage()));
         }

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
@@ -33,6 +34,7 @@ final class BatchWriter implements AutoCloseable {
     private long maxTimestampMs = NO_TIMESTAMP;
     private int lastOffsetDelta = -1;
     private int count;
+    private long maxBytes = Long.MAX_VALUE;
     private boolean isClosed;
 
     /// @param original        the batch whose producer the new batch has
@@ -44,6 +46,11 @@ final class BatchWriter implements AutoCloseable {
         this.buffer = new ByteBufferOutputStream(Math.clamp(original.sizeBytes(), MIN_BUFFER_BYTES, 1 << 20));
         buffer.position(RecordBatch.HEADER_BYTES);
         this.out = new DataOutputStream(compression.wrapForOutput(buffer, RecordBatch.MAGIC));
+    }
+
+    /// Makes [#add] throw a [RecordBatchTooLargeException] as soon as the batch has more bytes.
+    void limitTo(long bytes) {
+        maxBytes = bytes;
     }
 
     /// Adds a record with the next offset.
@@ -79,6 +86,7 @@ final class BatchWriter implements AutoCloseable {
         for (var header : EncodedHeaders.unencoded(headers)) size += sizeOf(nameOf(header)) + sizeOf(header.value());
         ByteUtils.writeVarint(size, out);
         out.write(0);
+        checkSize();
         ByteUtils.writeVarlong(timestampDelta, out);
         ByteUtils.writeVarint(offsetDelta, out);
         writeField(record.key());
@@ -109,7 +117,12 @@ final class BatchWriter implements AutoCloseable {
             int length = Math.min(piece.length, bytes.limit() - position);
             bytes.get(position, piece, 0, length);
             out.write(piece, 0, length);
+            checkSize();
         }
+    }
+
+    private void checkSize() {
+        if (buffer.position() > maxBytes) throw new RecordBatchTooLargeException("more than " + maxBytes + " bytes");
     }
 
     /// The batch as a producer would send it.

@@ -1,6 +1,7 @@
 package io.millrace.wire.record;
 
 import io.millrace.model.record.BatchCompressor;
+import io.millrace.model.record.BatchDecompressor.RecordsTooLarge;
 import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
@@ -12,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +23,9 @@ import org.xerial.snappy.SnappyError;
 public final class KafkaBatchCompressor implements BatchCompressor {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaBatchCompressor.class);
+
+    /// A batch that is only a little too large is completed, so that the producer learns its size.
+    private static final int TOLERANCE_BYTES = 1 << 20;
 
     private final RecordReader reader;
 
@@ -35,9 +40,25 @@ public final class KafkaBatchCompressor implements BatchCompressor {
     @Override
     public Optional<ByteBuffer> recompress(RecordBatch batch, int codec, int level, UnaryOperator<LogRecord> change)
             throws MalformedRecords {
+        return recompress(batch, codec, level, change, Long.MAX_VALUE);
+    }
+
+    @Override
+    public Optional<ByteBuffer> recompressWithin(RecordBatch batch, int codec, int level, int maxBytes)
+            throws MalformedRecords, RecordsTooLarge {
+        try {
+            return recompress(batch, codec, level, UnaryOperator.identity(), (long) maxBytes + TOLERANCE_BYTES);
+        } catch (RecordBatchTooLargeException _) {
+            throw new RecordsTooLarge(maxBytes);
+        }
+    }
+
+    private Optional<ByteBuffer> recompress(
+            RecordBatch batch, int codec, int level, UnaryOperator<LogRecord> change, long maxBytes)
+            throws MalformedRecords {
         if (isUnavailable(codec) || isUnavailable(batch.codec())) return Optional.empty();
         try {
-            return Optional.of(recompressed(batch, codec, level, change));
+            return Optional.of(recompressed(batch, codec, level, change, maxBytes));
         } catch (MalformedRecords e) {
             if (!isLibraryMissing(e)) throw e;
             onLibraryMissing(batch.codec(), e);
@@ -69,10 +90,12 @@ public final class KafkaBatchCompressor implements BatchCompressor {
         return false;
     }
 
-    private ByteBuffer recompressed(RecordBatch batch, int codec, int level, UnaryOperator<LogRecord> change)
+    private ByteBuffer recompressed(
+            RecordBatch batch, int codec, int level, UnaryOperator<LogRecord> change, long maxBytes)
             throws MalformedRecords {
         var compression = compression(CompressionType.forId(codec), level);
         try (var writer = new BatchWriter(batch, compression, BatchFilter.NO_DELETE_HORIZON)) {
+            writer.limitTo(maxBytes);
             reader.read(batch, record -> writer.add(change.apply(record)));
             return writer.buildNew();
         }
