@@ -3,7 +3,6 @@ package io.millrace.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
@@ -11,7 +10,6 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
-import io.millrace.model.record.BatchDecompressor;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
@@ -189,23 +187,6 @@ class RecordValidationTest extends ReplicaTest {
         assertEquals(0, partition.logEndOffset());
         fixture.runUntilIdle();
         assertEquals(1, partition.logEndOffset());
-    }
-
-    @Test
-    void recompressionEndsAsSoonAsTheBatchIsFarTooLarge() throws MalformedRecords {
-        var partition = fixture.orders("compression.type", "uncompressed", "max.message.bytes", "100000");
-        var zeros = new BatchBuilder().add(LogRecord.of(fixture.loop.wallMs(), null, ByteBuffer.allocate(5 << 20)));
-        var compressor = new KafkaBatchCompressor(new KafkaRecordReader(Integer.MAX_VALUE));
-        var packed = compressor
-                .recompress(new RecordBatch(zeros.build(), 0), GZIP, 6)
-                .orElseThrow();
-        assertThrows(
-                BatchDecompressor.RecordsTooLarge.class,
-                () -> compressor.recompressWithin(new RecordBatch(packed, 0), 0, 0, 100_000));
-
-        var result = append(partition, packed);
-        fixture.runUntilIdle();
-        assertEquals(Errors.MESSAGE_TOO_LARGE, refusal(result).code());
     }
 
     @Test

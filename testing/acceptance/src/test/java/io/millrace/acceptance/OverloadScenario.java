@@ -53,6 +53,8 @@ class OverloadScenario {
         try (var admin = broker.admin()) {
             admin.createTopics(List.of(
                             new NewTopic("small", 1, (short) 1),
+                            new NewTopic("uncompressed", 1, (short) 1)
+                                    .configs(Map.of("compression.type", "uncompressed")),
                             new NewTopic("wide", WIDE_PARTITIONS, (short) 1),
                             new NewTopic("later", 4, (short) 1)
                                     .configs(Map.of("delivery.delay", "on", "delivery.delay.ms", "100")),
@@ -140,6 +142,15 @@ class OverloadScenario {
                                     .highWatermark()
                             == 2);
         }
+    }
+
+    @Test
+    void aBatchThatOutgrowsItsTopicWithoutCompressionIsRefusedEarly() throws IOException {
+        var value = new SimpleRecord(System.currentTimeMillis(), null, ByteBuffer.allocate(60_000_000));
+        var batch = MemoryRecords.withRecords(Compression.zstd().build(), value);
+        var refused = BatchRequests.send(connect(), "uncompressed", 0, batch);
+        assertEquals(Errors.MESSAGE_TOO_LARGE, Errors.forCode(refused.errorCode()));
+        assertTrue(refused.errorMessage().contains("with the compression.type"), refused.errorMessage());
     }
 
     /// Retries as a producer does.
