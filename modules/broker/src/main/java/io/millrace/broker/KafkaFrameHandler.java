@@ -44,6 +44,9 @@ public final class KafkaFrameHandler implements FrameHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaFrameHandler.class);
 
+    /// An event loop encodes one response at a time, and has this much for it outside the account.
+    private static final long MAX_UNRESERVED_RESPONSE_BYTES = 1 << 20;
+
     private record AnonymousClient(String host, String clientId) {}
 
     private final ApiTable table;
@@ -231,25 +234,60 @@ public final class KafkaFrameHandler implements FrameHandler {
             Promise<ApiMessage> promise,
             long startNs,
             @Nullable RecordedRequest recorded) {
-        return promise.map(body -> {
-            context.memory().release();
+        return promise.flatMap(body -> {
             long nowNs = clock.monotonicNs();
             context.countRequest(nowNs - startNs);
             throttle.onResponse(context, body);
             if (recorded != null) recorded.onResponse(body, nowNs);
-            if (context.expectsNoResponse()) return OutboundFrame.NONE;
+            if (context.expectsNoResponse()) return Promise.completed(withoutResponse(context));
             try {
-                return encode(request, body);
+                return encodeWithinMemory(context, new ResponseWriter.Measured(request, body));
             } catch (RuntimeException e) {
-                LOG.error(
-                        "a response of API {} version {} cannot be encoded; closing the connection",
-                        context.api(),
-                        context.version(),
-                        e);
-                context.connection().close("a response could not be encoded");
-                return OutboundFrame.NONE;
+                return Promise.completed(onEncodingFailed(context, e));
             }
         });
+    }
+
+    /// Repeated elements can make a response far larger than its objects, so a large buffer is reserved first.
+    private static Promise<OutboundFrame> encodeWithinMemory(RequestContext context, ResponseWriter.Measured response) {
+        long missingBytes = response.bufferBytes()
+                - MAX_UNRESERVED_RESPONSE_BYTES
+                - context.memory().reservedBytes();
+        if (missingBytes <= 0) return Promise.completed(encode(context, response));
+        return context.awaitMemory(missingBytes).map(isReserved -> {
+            if (isReserved) return encode(context, response);
+            context.connection()
+                    .close("the node has no memory for a response of %d bytes to API %s; ask for less at a time"
+                            .formatted(response.bufferBytes(), context.api()));
+            return withoutResponse(context);
+        });
+    }
+
+    /// The connection charges the frame until it is sent.
+    private static OutboundFrame encode(RequestContext context, ResponseWriter.Measured response) {
+        try {
+            var frame = new OutboundFrameBuilder();
+            response.write(frame);
+            context.memory().release();
+            return frame.build();
+        } catch (RuntimeException e) {
+            return onEncodingFailed(context, e);
+        }
+    }
+
+    private static OutboundFrame onEncodingFailed(RequestContext context, RuntimeException cause) {
+        LOG.error(
+                "a response of API {} version {} cannot be encoded; closing the connection",
+                context.api(),
+                context.version(),
+                cause);
+        context.connection().close("a response could not be encoded");
+        return withoutResponse(context);
+    }
+
+    private static OutboundFrame withoutResponse(RequestContext context) {
+        context.memory().release();
+        return OutboundFrame.NONE;
     }
 
     private ApiMetrics metricsOf(ApiKeys api) {

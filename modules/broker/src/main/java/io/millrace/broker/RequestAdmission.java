@@ -6,6 +6,7 @@ import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.net.OutboundFrame;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.Request;
 import io.millrace.wire.RequestTooLargeException;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -55,7 +56,8 @@ final class RequestAdmission {
     private Attempt parse(RequestContext context, long reservedBytes) {
         var memory = context.memory();
         long limitBytes = Math.max(FIRST_LIMIT_BYTES, reservedBytes);
-        var parsed = context.request().tryParse(limitBytes, clock::monotonicNs);
+        var parsed = context.request().tryParse(limitBytes, clock::threadCpuNs);
+        if (parsed != null) parsed = withListing(context, parsed, memory.maxBytes() + reservedBytes);
         if (parsed != null && parsed.heapBytes() <= reservedBytes) {
             memory.release(reservedBytes - parsed.heapBytes());
             return new Parsed(parsed.message());
@@ -71,6 +73,14 @@ final class RequestAdmission {
         if (parsed != null) return new MustWait(parsed.heapBytes());
         long nextBytes = Math.min(GROWTH_FACTOR * limitBytes, maxBytes);
         return memory.tryReserve(nextBytes) ? parse(context, nextBytes) : new MustWait(nextBytes);
+    }
+
+    /// Adds the memory for the response. A node that is nearly full must still list its objects, so that somebody
+    /// can delete some. So a listing waits for at most all that a request can get.
+    private static Request.Parsed withListing(RequestContext context, Request.Parsed parsed, long maxBytes) {
+        long spareBytes = Math.min(MAX_PARSED_BYTES, maxBytes) - parsed.heapBytes();
+        long bytes = Math.min(ListingSize.heapBytes(parsed.message(), context.image()), spareBytes);
+        return bytes <= 0 ? parsed : new Request.Parsed(parsed.message(), parsed.heapBytes() + bytes);
     }
 
     /// Passes the message to `handler` once it is parsed. The request keeps its bytes until then.

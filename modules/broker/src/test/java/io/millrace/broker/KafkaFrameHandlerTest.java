@@ -190,7 +190,7 @@ class KafkaFrameHandlerTest {
     @Test
     void aLargeRequestWaitsForMemoryWhileSmallRequestsGoOn() {
         var others = occupyMemory();
-        var frame = TestFrame.of(ApiKeys.METADATA, 12, topics(3_500, ""));
+        var frame = TestFrame.of(ApiKeys.METADATA, 12, topics(2_000, ""));
         var response = send(frame);
         var bystander = new TestConnection(fixture.loops.getFirst());
         assertTrue(frameHandler.onFrame(bystander, produce(1)).isDone());
@@ -239,7 +239,7 @@ class KafkaFrameHandlerTest {
         assertTrue(waiting > 1, waiting + " wait");
         assertEquals(500_000_000, client.pauseNs, "or it would ask again at once");
         assertFalse(send(TestFrame.of(ApiKeys.FETCH, 18, waiting(1))).isDone(), "a small fetch still waits");
-        assertTrue(send(TestFrame.of(ApiKeys.METADATA, 12, topics(3_500, ""))).isDone());
+        assertTrue(send(TestFrame.of(ApiKeys.METADATA, 12, topics(2_000, ""))).isDone());
     }
 
     @Test

@@ -68,6 +68,7 @@ import io.millrace.model.link.LinkSpec;
 import io.millrace.model.link.NamePatterns;
 import io.millrace.model.link.SourceConfig;
 import io.millrace.model.link.Uncopied;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.owner.OwnerChange;
 import io.millrace.model.owner.Ownership;
@@ -110,7 +111,7 @@ import org.apache.kafka.common.utils.Utils;
 /// @param permissions exactly what a client needs, including what the check of the carrier demands
 /// @param isForNodes  whether no client may ask, not even a super user. Then the permissions are the carrier's
 /// @param audited     the action in the audit log, and then the names; empty if the request changes nothing
-record OperationSample<Q, A>(
+public record OperationSample<Q, A>(
         PrivateOperation<Q, A, ?, ?> operation,
         Q question,
         A answer,
@@ -119,7 +120,7 @@ record OperationSample<Q, A>(
         List<String> audited) {
 
     /// A permission that a request needs.
-    record Needed(Operation operation, ResourceType type, String name) {
+    public record Needed(Operation operation, ResourceType type, String name) {
 
         /// The ACL that gives this permission to user `anna`, or denies it.
         Acl acl(Acl.Permission allowOrDeny) {
@@ -143,7 +144,7 @@ record OperationSample<Q, A>(
     private static final ClientIdentity CLIENT =
             new ClientIdentity("User:ben", "app", "10.0.0.1", "java", "4", Set.of());
 
-    static final List<OperationSample<?, ?>> ALL = Stream.of(
+    public static final List<OperationSample<?, ?>> ALL = Stream.of(
                     cluster(), storage(), links(), linkQueries(), owners(), activity(), delayedRecords(), groups())
             .flatMap(List::stream)
             .toList();
@@ -443,13 +444,29 @@ record OperationSample<Q, A>(
         return operation.request(question);
     }
 
+    /// The request for another question of the same type.
+    @SuppressWarnings("unchecked") // the caller derives it from the sample's question
+    public ApiMessage requestFor(Object other) {
+        return operation.request((Q) other);
+    }
+
+    /// Whether a request of the carrier's API is this operation.
+    public boolean isIn(ApiMessage request) {
+        return untyped().isIn(request);
+    }
+
+    /// What a node reads in a request.
+    public Q questionIn(ApiMessage request, DecodedSize size) {
+        return untyped().readRequest(request, size);
+    }
+
     /// The contents of the operation's tag.
     byte[] contents() {
         return Utils.toArray(operation.tag().find(taggedPart(request())).orElseThrow());
     }
 
     /// The request with other contents in the operation's tag.
-    ApiMessage requestWith(byte[] contents) {
+    public ApiMessage requestWith(byte[] contents) {
         var request = request();
         var tagged = taggedPart(request);
         tagged.unknownTaggedFields()

@@ -26,6 +26,7 @@ import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.storage.StorageAnswer;
@@ -358,7 +359,7 @@ class OperationTableTest {
         var carrier = (M) request;
         String reason;
         try {
-            var _ = operation.readRequest(carrier);
+            var _ = operation.readRequest(carrier, DecodedSize.UNLIMITED);
             assertTrue(isHandled, request::toString);
             return false;
         } catch (BufferUnderflowException _) {

@@ -8,4 +8,10 @@ public interface Clock {
 
     /// Milliseconds since 1970 by the system clock, which may jump either way: for timestamps.
     long wallMs();
+
+    /// Nanoseconds from an arbitrary start for which the calling thread has run: to limit its work, whatever else
+    /// the machine does.
+    default long threadCpuNs() {
+        return monotonicNs();
+    }
 }

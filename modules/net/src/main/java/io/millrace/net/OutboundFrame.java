@@ -23,6 +23,7 @@ public final class OutboundFrame {
         long bytes = 0;
         for (var part : parts) {
             if (part instanceof Bytes(ByteBuffer buffer)) bytes += buffer.remaining();
+            else if (part instanceof FileRegion region) bytes += region.heldBytes();
         }
         heldBytes = bytes;
     }
@@ -42,7 +43,7 @@ public final class OutboundFrame {
         return parts;
     }
 
-    /// The memory that this frame occupies until it is sent, in bytes; file regions occupy none.
+    /// The memory that this frame occupies until it is sent, in bytes.
     public long heldBytes() {
         return heldBytes;
     }
@@ -74,6 +75,11 @@ public final class OutboundFrame {
             int count = copyTo(target);
             skip(count);
             return count;
+        }
+
+        /// The memory that the region occupies until it is sent; none if its bytes are in a file.
+        default long heldBytes() {
+            return 0;
         }
 
         /// Called once: when everything is sent, or when the connection has closed.

@@ -25,8 +25,11 @@ import org.jspecify.annotations.Nullable;
 public final class RequestContext {
 
     /// The most heap that one parsed request may take, without records. For comparison: an OffsetCommit for
-    /// 100,000 partitions takes 43 MiB.
+    /// 80,000 partitions takes about 58 MiB.
     public static final long MAX_PARSED_BYTES = 64 << 20;
+
+    /// The objects for a group or transaction in a list, and their encoding.
+    private static final int LISTED_BYTES = 200;
 
     /// Smaller frames share their receive buffer with other connections.
     private static final int MAX_COPIED_BYTES = 256 << 10;
@@ -255,6 +258,12 @@ public final class RequestContext {
     /// See [RequestMemory#await].
     public Promise<Boolean> awaitMemory(long bytes) {
         return memory.await(bytes);
+    }
+
+    /// Waits for the memory to list so many groups or transactions, but for no more than a request can get: a node
+    /// that is nearly full must still list them.
+    public Promise<Boolean> awaitListing(long entries) {
+        return memory.await(Math.clamp(memory.maxBytes(), 0, entries * LISTED_BYTES));
     }
 
     /// What the request has taken from the node's memory.

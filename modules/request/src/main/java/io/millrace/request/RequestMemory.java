@@ -69,6 +69,11 @@ public final class RequestMemory {
         return bytes <= maxBytes();
     }
 
+    /// What the request has now.
+    public long reservedBytes() {
+        return reservation.bytes();
+    }
+
     /// The most that the request could get in addition to what it has.
     public long maxBytes() {
         return account.maxReservationBytes() - reservation.bytes();

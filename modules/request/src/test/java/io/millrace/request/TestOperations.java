@@ -1,6 +1,7 @@
 package io.millrace.request;
 
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.operation.PrivateOperation;
 import io.millrace.wire.operation.Reply;
 import java.util.function.BiFunction;
@@ -17,9 +18,10 @@ public final class TestOperations {
             BiFunction<RequestContext, Q, Promise<Reply<A>>> handler,
             RequestContext context,
             M request) {
-        return handler.apply(context, operation.readRequest(request)).map(reply -> switch (reply) {
-            case Reply.Answered<A>(var answer) -> operation.response(request, answer);
-            case Reply.Refused<A>(var code, var reason) -> operation.refusal(request, code, reason);
-        });
+        return handler.apply(context, operation.readRequest(request, DecodedSize.UNLIMITED))
+                .map(reply -> switch (reply) {
+                    case Reply.Answered<A>(var answer) -> operation.response(request, answer);
+                    case Reply.Refused<A>(var code, var reason) -> operation.refusal(request, code, reason);
+                });
     }
 }

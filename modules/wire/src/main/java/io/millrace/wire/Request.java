@@ -97,7 +97,7 @@ public record Request(
     /// request for the metadata of all topics.
     ///
     /// @param maxHeapBytes the maximum heap size of the objects
-    /// @param clockNs      monotonic nanoseconds, to abort parsing that takes much too long
+    /// @param clockNs      the CPU time of this thread, to abort parsing that takes much too long
     /// @throws MalformedRequestException when the bytes are not a body of this API and version
     /// @throws RequestTooLargeException when parsing would take too much heap or time
     public Parsed parse(long maxHeapBytes, LongSupplier clockNs) {

@@ -22,6 +22,12 @@ public final class ResponseWriter implements Writable {
 
         /// The reference to the records of a [ZeroCopyRecords].
         void writeZeroCopy(Object source);
+
+        /// Bytes that many responses or many places of this response share. The buffer must not be changed, not
+        /// even its position.
+        default void writeShared(ByteBuffer bytes) {
+            writeBytes(bytes.duplicate());
+        }
     }
 
     private static final int SIZE_BYTES = 4;
@@ -44,17 +50,50 @@ public final class ResponseWriter implements Writable {
 
     /// Writes a response in another version than the request's (ApiVersions only).
     public static void write(int correlationId, short headerVersion, short bodyVersion, ApiMessage body, Sink sink) {
-        var cache = new ObjectSerializationCache();
-        var header = new ResponseHeaderData().setCorrelationId(correlationId);
-        var size = new MessageSizeAccumulator();
-        header.addSize(size, cache, headerVersion);
-        body.addSize(size, cache, bodyVersion);
+        new Measured(correlationId, headerVersion, bodyVersion, body).write(sink);
+    }
 
-        var writer = new ResponseWriter(ByteBuffer.allocate(SIZE_BYTES + size.sizeExcludingZeroCopy()), sink);
-        writer.out.writeInt(size.totalSize());
-        header.write(writer, cache, headerVersion);
-        body.write(writer, cache, bodyVersion);
-        writer.flushBuffer();
+    /// A response whose size is known, and whose buffer is not allocated yet.
+    public static final class Measured {
+
+        private final ObjectSerializationCache cache = new ObjectSerializationCache();
+        private final MessageSizeAccumulator size = new MessageSizeAccumulator();
+        private final ResponseHeaderData header;
+        private final short headerVersion;
+        private final short bodyVersion;
+        private final ApiMessage body;
+
+        public Measured(Request request, ApiMessage body) {
+            this(request.correlationId(), request.responseHeaderVersion(), request.version(), body);
+        }
+
+        private Measured(int correlationId, short headerVersion, short bodyVersion, ApiMessage body) {
+            this.header = new ResponseHeaderData().setCorrelationId(correlationId);
+            this.headerVersion = headerVersion;
+            this.bodyVersion = bodyVersion;
+            this.body = body;
+            header.addSize(size, cache, headerVersion);
+            body.addSize(size, cache, bodyVersion);
+        }
+
+        /// What [#write] allocates. Kafka's sum is an `int`, which is read without its sign here.
+        public long bufferBytes() {
+            return SIZE_BYTES + Integer.toUnsignedLong(size.sizeExcludingZeroCopy());
+        }
+
+        public void write(Sink sink) {
+            var writer = new ResponseWriter(ByteBuffer.allocate(Math.toIntExact(bufferBytes())), sink);
+            writer.out.writeInt(size.totalSize());
+            header.write(writer, cache, headerVersion);
+            body.write(writer, cache, bodyVersion);
+            writer.flushBuffer();
+        }
+    }
+
+    /// Writes encoded fields without copying them, see [Sink#writeShared]. They count as zero-copy bytes.
+    public void writeShared(ByteBuffer bytes) {
+        flushBuffer();
+        sink.writeShared(bytes);
     }
 
     private void flushBuffer() {

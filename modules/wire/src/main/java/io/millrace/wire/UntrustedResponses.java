@@ -16,7 +16,7 @@ public record UntrustedResponses(long maxHeapBytes, LongSupplier clockNs) {
     ///
     /// @throws IllegalArgumentException if it is malformed or exceeds a limit
     public ApiMessage decode(ApiKeys api, short version, ByteBuffer frame) {
-        var in = new HeapLimitedAccessor(frame, maxHeapBytes, clockNs);
+        var in = new HeapLimitedAccessor(frame, maxHeapBytes, clockNs).forResponse();
         var response = api.messageType.newResponse();
         try {
             new ResponseHeaderData().read(in, api.responseHeaderVersion(version));

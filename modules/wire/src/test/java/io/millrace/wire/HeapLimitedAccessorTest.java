@@ -8,10 +8,14 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.protocol.types.TaggedFields;
@@ -80,6 +84,39 @@ class HeapLimitedAccessorTest {
     }
 
     @Test
+    void theResultsForAMillionPartitionsAreCountedBeforeTheyAreRead() {
+        assertThrows(
+                RequestTooLargeException.class,
+                () -> election("orders", 1_000_000).parse(64 << 20, HeapLimitedAccessorTest::still));
+        assertTrue(election("orders", 150_000)
+                        .parse(Long.MAX_VALUE, HeapLimitedAccessorTest::still)
+                        .heapBytes()
+                < 64 << 20);
+    }
+
+    @Test
+    void aNameIsCountedForEachElementThatBelongsToIt() {
+        long heapBytes = election("x".repeat(30_000), 1_000)
+                .parse(Long.MAX_VALUE, HeapLimitedAccessorTest::still)
+                .heapBytes();
+        assertTrue(heapBytes > 30_000 * 1_000, "counted " + heapBytes);
+    }
+
+    private static Request election(String topic, int partitions) {
+        var request = new ElectLeadersRequestData();
+        request.topicPartitions()
+                .add(new ElectLeadersRequestData.TopicPartitions()
+                        .setTopic(topic)
+                        .setPartitions(Collections.nCopies(partitions, 0)));
+        return new Request(
+                ApiKeys.ELECT_LEADERS,
+                (short) 2,
+                1,
+                null,
+                MessageUtil.toByteBufferAccessor(request, (short) 2).buffer());
+    }
+
+    @Test
     void equalNamesDoNotBlockTheReader() {
         int topics = 100_000;
         var body = ByteBuffer.allocate(12 + 6 * topics)
@@ -89,9 +126,24 @@ class HeapLimitedAccessorTest {
                 .putInt(topics)
                 .clear();
         var request = new Request(ApiKeys.PRODUCE, (short) 3, 1, null, body);
-        var thrown =
-                assertThrows(RequestTooLargeException.class, () -> request.parse(Long.MAX_VALUE, System::nanoTime));
-        assertTrue(String.valueOf(thrown.getMessage()).contains("longer than 1000 ms"), thrown.getMessage());
+        var thrown = assertThrows(
+                RequestTooLargeException.class, () -> request.parse(Long.MAX_VALUE, THREADS::getCurrentThreadCpuTime));
+        assertTrue(String.valueOf(thrown.getMessage()).contains("too long to parse"), thrown.getMessage());
+    }
+
+    @Test
+    void consecutiveTopicIdsAreRejected() {
+        var produce = new ProduceRequestData();
+        for (int i = 0; i < 4_000; i++)
+            produce.topicData().add(new ProduceRequestData.TopicProduceData().setTopicId(new Uuid(7, i)));
+        var request = new Request(
+                ApiKeys.PRODUCE,
+                (short) 13,
+                1,
+                null,
+                MessageUtil.toByteBufferAccessor(produce, (short) 13).buffer());
+        var thrown = assertThrows(RequestTooLargeException.class, request::parseUnlimited);
+        assertTrue(String.valueOf(thrown.getMessage()).contains("the same hash code"), thrown.getMessage());
     }
 
     @Test

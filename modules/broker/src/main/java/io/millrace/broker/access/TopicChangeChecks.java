@@ -7,6 +7,7 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +88,7 @@ final class TopicChangeChecks {
         return new CreatableTopicResult()
                 .setName(name)
                 .setErrorCode(TopicChecks.refusedTopic(context))
-                .setErrorMessage(message);
+                .setErrorMessage(ErrorMessages.shorten(message));
     }
 
     private static boolean addRefusal(List<DeletableTopicResult> refused, @Nullable DeletableTopicResult refusal) {
@@ -120,6 +121,6 @@ final class TopicChangeChecks {
         var message = isKnownToBeMissing ? code.message() : TopicChecks.refusalMessage(context, Operation.DELETE, name);
         return DeleteTopicsHandler.result(name, Uuid.ZERO_UUID)
                 .setErrorCode(context.countError(code).code())
-                .setErrorMessage(message);
+                .setErrorMessage(ErrorMessages.shorten(message));
     }
 }

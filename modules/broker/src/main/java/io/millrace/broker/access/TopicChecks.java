@@ -7,6 +7,7 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.RequestContext;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -108,7 +109,8 @@ final class TopicChecks {
                     topic -> new CreatePartitionsTopicResult()
                             .setName(topic.name())
                             .setErrorCode(refusedTopic(context))
-                            .setErrorMessage(refusalMessage(context, Operation.ALTER, topic.name())))));
+                            .setErrorMessage(
+                                    ErrorMessages.shorten(refusalMessage(context, Operation.ALTER, topic.name()))))));
 
     private TopicChecks() {}
 

@@ -11,6 +11,7 @@ import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;
@@ -109,7 +110,7 @@ public final class AlterClientQuotasHandler
                     : new Result(Errors.INVALID_REQUEST, problem);
             entries.add(new EntryData()
                     .setErrorCode(context.countError(result.code()).code())
-                    .setErrorMessage(result.message())
+                    .setErrorMessage(ErrorMessages.shorten(result.message()))
                     .setEntity(entry.entity().stream()
                             .map(part -> new EntityData()
                                     .setEntityType(part.entityType())

@@ -15,6 +15,7 @@ import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.KeyOrderCheck;
 import io.millrace.quorum.Quorum;
 import io.millrace.request.EffectiveConfig;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;

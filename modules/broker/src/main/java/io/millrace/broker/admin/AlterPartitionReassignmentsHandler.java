@@ -9,6 +9,7 @@ import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ public final class AlterPartitionReassignmentsHandler
             RequestContext context, Errors code, @Nullable String message) {
         return new AlterPartitionReassignmentsResponseData()
                 .setErrorCode(context.countError(code).code())
-                .setErrorMessage(message);
+                .setErrorMessage(ErrorMessages.shorten(message));
     }
 
     private static List<ReassignableTopicResponse> results(
@@ -80,7 +81,7 @@ public final class AlterPartitionReassignmentsHandler
                     .add(new ReassignablePartitionResponse()
                             .setPartitionIndex(result.partition().partition())
                             .setErrorCode(context.countError(result.code()).code())
-                            .setErrorMessage(result.message()));
+                            .setErrorMessage(ErrorMessages.shorten(result.message())));
         }
         return List.copyOf(topics.values());
     }

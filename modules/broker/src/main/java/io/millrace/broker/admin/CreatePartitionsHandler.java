@@ -8,6 +8,7 @@ import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.PartitionHeapCheck;
 import io.millrace.request.RequestContext;
@@ -130,7 +131,7 @@ public final class CreatePartitionsHandler
                         .map(topic -> new CreatePartitionsTopicResult()
                                 .setName(topic.name())
                                 .setErrorCode(context.countError(topic.code()).code())
-                                .setErrorMessage(topic.message()))
+                                .setErrorMessage(ErrorMessages.shorten(topic.message())))
                         .toList());
     }
 }

@@ -15,8 +15,10 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.EffectiveConfig;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.KeyedLists;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -205,7 +207,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
 
     private static CreateTopicsResponseData response(
             CreateTopicsRequestData request, Map<String, CreatableTopicResult> results) {
-        var all = new CreatableTopicResultCollection(results.size());
+        var all = new CreatableTopicResultCollection(KeyedLists.capacityFor(results.size()));
         for (var topic : request.topics()) {
             var result = results.remove(topic.name());
             if (result != null) all.add(result);

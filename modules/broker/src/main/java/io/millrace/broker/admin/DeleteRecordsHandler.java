@@ -6,6 +6,7 @@ import io.millrace.replica.Partition;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.PartitionLookup;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.KeyedLists;
 import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
             topics.add(Promise.allOf(partitions).map(all -> topicResult(topic, all)));
         });
         return Promise.allOf(topics).map(all -> {
-            var collected = new DeleteRecordsTopicResultCollection(all.size());
+            var collected = new DeleteRecordsTopicResultCollection(KeyedLists.capacityFor(all.size()));
             all.forEach(collected::add);
             return new DeleteRecordsResponseData().setTopics(collected);
         });
@@ -65,7 +66,7 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     }
 
     private static DeleteRecordsTopicResult topicResult(String topic, List<DeleteRecordsPartitionResult> results) {
-        var collected = new DeleteRecordsPartitionResultCollection(results.size());
+        var collected = new DeleteRecordsPartitionResultCollection(KeyedLists.capacityFor(results.size()));
         results.forEach(collected::add);
         return new DeleteRecordsTopicResult().setName(topic).setPartitions(collected);
     }

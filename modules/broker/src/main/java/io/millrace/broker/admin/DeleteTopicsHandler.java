@@ -11,9 +11,11 @@ import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.quorum.Quorum;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
 import io.millrace.tiering.report.SafeDeletions;
+import io.millrace.wire.KeyedLists;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.operation.UndoObstacleOperation;
 import io.millrace.wire.operation.UndoObstacleOperation.Obstacle;
@@ -205,11 +207,11 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
     }
 
     private static DeleteTopicsResponseData response(RequestContext context, List<DeletedTopic> topics) {
-        var all = new DeletableTopicResultCollection(topics.size());
+        var all = new DeletableTopicResultCollection(KeyedLists.capacityFor(topics.size()));
         for (var topic : topics) {
             all.add(result(topic.name(), topic.id())
                     .setErrorCode(context.countError(topic.code()).code())
-                    .setErrorMessage(topic.message()));
+                    .setErrorMessage(ErrorMessages.shorten(topic.message())));
         }
         return new DeleteTopicsResponseData().setResponses(all);
     }

@@ -3,6 +3,7 @@ package io.millrace.broker.admin;
 import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.RequestContext;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +39,8 @@ public final class DescribeClientQuotasHandler
         if (refusal == null)
             return Promise.completed(response.setErrorMessage("").setEntries(matching(context, request)));
         response.setErrorCode(context.countError(refusal.code()).code());
-        return Promise.completed(response.setErrorMessage(refusal.message()).setEntries(null));
+        return Promise.completed(response.setErrorMessage(ErrorMessages.shorten(refusal.message()))
+                .setEntries(null));
     }
 
     private static List<EntryData> matching(RequestContext context, DescribeClientQuotasRequestData request) {

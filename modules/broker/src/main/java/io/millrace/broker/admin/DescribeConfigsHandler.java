@@ -7,9 +7,14 @@ import io.millrace.model.LoggerLevels;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.EffectiveConfig;
+import io.millrace.request.ErrorMessages;
+import io.millrace.request.IncrementalAnswer;
 import io.millrace.request.RequestContext;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -19,12 +24,27 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.jspecify.annotations.Nullable;
 
 /// DescribeConfigs, versions 1 to 4: the settings of a resource, each with its value and the source of that value.
 ///
 /// [SettingListing] decides which source and flags a setting is shown with. Its synonyms have the true source.
 public final class DescribeConfigsHandler
         implements ApiHandler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
+
+    /// The size of a response is an `int`. This is enough for 100,000 topics with documentation.
+    private static final long MAX_RESPONSE_BYTES = 1L << 30;
+
+    private static final String TOO_LARGE =
+            "The response would be larger than 1 GiB: ask for fewer resources at a time.";
+    private static final String NO_MEMORY =
+            "The node has no memory for so many resources now: ask for fewer resources at a time.";
+
+    // estimates of heap: the list of a resource, an entry without its encoding, and the references to an entry
+    private static final int LISTING_BYTES = 512;
+    private static final int ENTRY_BYTES = 768;
+    private static final int REFERENCE_BYTES = 12;
 
     private final SettingListing listing;
     private final int nodeId;
@@ -38,15 +58,90 @@ public final class DescribeConfigsHandler
 
     @Override
     public Promise<DescribeConfigsResponseData> handle(RequestContext context, DescribeConfigsRequestData request) {
-        return Promise.completed(new DescribeConfigsResponseData()
-                .setResults(request.resources().stream()
-                        .map(resource -> result(context, request, resource))
-                        .toList()));
+        var entries = new Entries(context, request);
+        return IncrementalAnswer.of(
+                        context,
+                        request.resources(),
+                        DescribeConfigsResource::resourceName,
+                        resource -> Promise.completed(result(context, entries, resource)),
+                        resource -> refused(context, resource, Errors.REQUEST_TIMED_OUT, NO_MEMORY),
+                        entries::heapBytes)
+                .map(results -> new DescribeConfigsResponseData().setResults(results));
     }
 
-    private DescribeConfigsResult result(
-            RequestContext context, DescribeConfigsRequestData request, DescribeConfigsResource resource) {
-        if (resource.resourceType() == BrokerLoggers.TYPE) return loggers(context, resource);
+    /// Hashes only the name and the value, and not the whole definition of the setting.
+    private record EntryKey(ListedSetting setting) {
+
+        @Override
+        public int hashCode() {
+            return 31 * setting.name().hashCode()
+                    + Objects.hashCode(setting.actual().text());
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof EntryKey key && setting.equals(key.setting);
+        }
+    }
+
+    /// The entries of one response. Equal settings share an entry.
+    private final class Entries {
+
+        private final RequestContext context;
+        private final DescribeConfigsRequestData request;
+        private final Map<EntryKey, DescribeConfigsResourceResult> bySetting = new HashMap<>();
+
+        /// All settings of the resources that are listed as a whole, in case they are named again.
+        private final Map<ConfigResource, List<DescribeConfigsResourceResult>> byResource = new HashMap<>();
+
+        /// Of the entries that [#heapBytes] has not reported yet.
+        private long newBytes;
+
+        private long responseBytes;
+
+        Entries(RequestContext context, DescribeConfigsRequestData request) {
+            this.context = context;
+            this.request = request;
+        }
+
+        List<DescribeConfigsResourceResult> of(ConfigResource resource, @Nullable List<String> names) {
+            boolean wantsAll = names == null || names.isEmpty();
+            Predicate<String> isWanted = names == null || wantsAll ? _ -> true : new HashSet<>(names)::contains;
+            // only the listing of a topic saves work for settings that are not wanted
+            if (!wantsAll && resource.kind() == ConfigResource.Kind.TOPIC) return list(resource, isWanted);
+            var all = byResource.computeIfAbsent(resource, _ -> list(resource, _ -> true));
+            return wantsAll
+                    ? all
+                    : all.stream().filter(entry -> isWanted.test(entry.name())).toList();
+        }
+
+        private List<DescribeConfigsResourceResult> list(ConfigResource resource, Predicate<String> isWanted) {
+            var settings = listing.of(context, resource, isWanted);
+            newBytes += LISTING_BYTES;
+            return settings.stream()
+                    .map(setting -> bySetting.computeIfAbsent(new EntryKey(setting), _ -> encode(setting)))
+                    .toList();
+        }
+
+        private DescribeConfigsResourceResult encode(ListedSetting setting) {
+            var entry = entry(request, setting);
+            newBytes += ENTRY_BYTES + entry.encode(context.version());
+            return entry;
+        }
+
+        /// What a result adds to the heap. Also adds it to `responseBytes`.
+        long heapBytes(DescribeConfigsResult result) {
+            responseBytes += result.size(new ObjectSerializationCache(), context.version());
+            long bytes = newBytes + (long) REFERENCE_BYTES * result.configs().size();
+            newBytes = 0;
+            return bytes;
+        }
+    }
+
+    private DescribeConfigsResult result(RequestContext context, Entries entries, DescribeConfigsResource resource) {
+        if (entries.responseBytes > MAX_RESPONSE_BYTES)
+            return refused(context, resource, Errors.REQUEST_TIMED_OUT, TOO_LARGE);
+        if (resource.resourceType() == BrokerLoggers.TYPE) return loggers(context, entries, resource);
         var parsed = AlterConfigsHandlers.resource(resource.resourceType(), resource.resourceName());
         if (parsed.isEmpty()) {
             var message = "resources of type %d have no configuration".formatted(resource.resourceType());
@@ -54,8 +149,7 @@ public final class DescribeConfigsHandler
         }
         return findRefusal(context, parsed.get())
                 .map(refusal -> refused(context, resource, refusal.code(), refusal.message()))
-                .orElseGet(
-                        () -> described(request, resource, listing.of(context, parsed.get(), wantedNames(resource))));
+                .orElseGet(() -> described(resource, entries.of(parsed.get(), resource.configurationKeys())));
     }
 
     private record Refusal(Errors code, String message) {}
@@ -85,34 +179,26 @@ public final class DescribeConfigsHandler
         return isInvalid ? Optional.of(new Refusal(Errors.INVALID_REQUEST, message)) : Optional.empty();
     }
 
-    private DescribeConfigsResult loggers(RequestContext context, DescribeConfigsResource resource) {
+    private DescribeConfigsResult loggers(RequestContext context, Entries entries, DescribeConfigsResource resource) {
         var refusal = loggers.validateName(resource.resourceName());
         if (refusal != null) return refused(context, resource, refusal.code(), refusal.message());
-        return new DescribeConfigsResult()
-                .setResourceType(resource.resourceType())
-                .setResourceName(resource.resourceName())
-                .setConfigs(loggers.describe(resource));
+        var levels = loggers.describe(resource);
+        entries.newBytes += (long) ENTRY_BYTES * levels.size();
+        return described(resource, levels);
     }
 
     private static DescribeConfigsResult described(
-            DescribeConfigsRequestData request, DescribeConfigsResource resource, List<ListedSetting> settings) {
+            DescribeConfigsResource resource, List<DescribeConfigsResourceResult> entries) {
         return new DescribeConfigsResult()
                 .setResourceType(resource.resourceType())
                 .setResourceName(resource.resourceName())
-                .setConfigs(settings.stream()
-                        .map(setting -> entry(request, setting))
-                        .toList());
+                .setConfigs(entries);
     }
 
-    private static Predicate<String> wantedNames(DescribeConfigsResource resource) {
-        var keys = resource.configurationKeys();
-        return keys == null || keys.isEmpty() ? _ -> true : new HashSet<>(keys)::contains;
-    }
-
-    private static DescribeConfigsResourceResult entry(DescribeConfigsRequestData request, ListedSetting listed) {
+    private static SharedSettingEntry entry(DescribeConfigsRequestData request, ListedSetting listed) {
         var setting = listed.actual();
-        var entry = new DescribeConfigsResourceResult()
-                .setName(listed.name())
+        var entry = new SharedSettingEntry();
+        entry.setName(listed.name())
                 .setValue(listed.value())
                 .setReadOnly(listed.isReadOnly())
                 .setIsSensitive(listed.isSecret())

@@ -5,9 +5,12 @@ import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.IncrementalAnswer;
 import io.millrace.request.PartitionLookup;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
@@ -28,15 +31,29 @@ public final class DescribeProducersHandler
 
     @Override
     public Promise<DescribeProducersResponseData> handle(RequestContext context, DescribeProducersRequestData request) {
-        var topics = new ArrayList<Promise<TopicResponse>>();
+        var partitions = new ArrayList<TopicPartition>();
+        for (var topic : request.topics())
+            for (int index : topic.partitionIndexes()) partitions.add(new TopicPartition(topic.name(), index));
+        return IncrementalAnswer.of(
+                        context,
+                        partitions,
+                        partition -> partition,
+                        partition -> describe(context, partition.topic(), partition.partition()),
+                        partition -> refused(partition.partition(), context.countError(Errors.NOT_LEADER_OR_FOLLOWER)))
+                .map(described -> byTopic(request, described));
+    }
+
+    private static DescribeProducersResponseData byTopic(
+            DescribeProducersRequestData request, List<PartitionResponse> described) {
+        var response = new DescribeProducersResponseData();
+        int first = 0;
         for (var topic : request.topics()) {
-            var partitions = topic.partitionIndexes().stream()
-                    .map(index -> describe(context, topic.name(), index))
-                    .toList();
-            topics.add(Promise.allOf(partitions)
-                    .map(all -> new TopicResponse().setName(topic.name()).setPartitions(all)));
+            int end = first + topic.partitionIndexes().size();
+            response.topics()
+                    .add(new TopicResponse().setName(topic.name()).setPartitions(described.subList(first, end)));
+            first = end;
         }
-        return Promise.allOf(topics).map(all -> new DescribeProducersResponseData().setTopics(all));
+        return response;
     }
 
     private Promise<PartitionResponse> describe(RequestContext context, String topic, int index) {

@@ -7,6 +7,7 @@ import io.millrace.request.AuthorizedOperations;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.ReachableNodes;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.KeyedLists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -49,7 +50,7 @@ public final class DescribeTopicPartitionsHandler
         int remaining = Math.clamp(request.responsePartitionLimit(), 1, maxPartitionsPerPage);
         var reachableNodes = ReachableNodes.of(context);
         var response = new DescribeTopicPartitionsResponseData();
-        var topics = new DescribeTopicPartitionsResponseTopicCollection(names.size());
+        var topics = new DescribeTopicPartitionsResponseTopicCollection(KeyedLists.capacityFor(names.size()));
         for (var name : names.tailSet(firstTopic)) {
             if (remaining <= 0) {
                 response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(0));
@@ -78,7 +79,7 @@ public final class DescribeTopicPartitionsHandler
             RequestContext context, DescribeTopicPartitionsRequestData request) {
         var names = new TreeSet<String>();
         for (var topic : request.topics()) names.add(topic.name());
-        var topics = new DescribeTopicPartitionsResponseTopicCollection(names.size());
+        var topics = new DescribeTopicPartitionsResponseTopicCollection(KeyedLists.capacityFor(names.size()));
         for (var name : names) topics.mustAdd(refusedTopic(context, name, Errors.INVALID_REQUEST));
         return new DescribeTopicPartitionsResponseData().setTopics(topics);
     }

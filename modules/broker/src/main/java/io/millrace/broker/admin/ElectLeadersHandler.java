@@ -9,6 +9,7 @@ import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.PartitionRecoveryField;
@@ -104,7 +105,7 @@ public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequest
                     .add(new PartitionResult()
                             .setPartitionId(leader.partition().partition())
                             .setErrorCode(context.countError(leader.code()).code())
-                            .setErrorMessage(leader.message()));
+                            .setErrorMessage(ErrorMessages.shorten(leader.message())));
         }
         return List.copyOf(topics.values());
     }

@@ -7,6 +7,7 @@ import io.millrace.request.AuthorizedOperations;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.ReachableNodes;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.KeyedLists;
 import io.millrace.wire.Partitioner;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.ReplicaCounts;
@@ -104,8 +105,7 @@ final class MetadataResponseBuilder {
                     .setPort(broker.endpoint().port())
                     .setRack(rack.isEmpty() ? null : rack));
         }
-        // With the exact size, the last topic would make it grow. That takes quadratic time for numbered names.
-        var collection = new MetadataResponseTopicCollection(2 * topics.size());
+        var collection = new MetadataResponseTopicCollection(KeyedLists.capacityFor(topics.size()));
         for (var topic : topics) {
             boolean includeOperations = request.includeTopicAuthorizedOperations() && topic.name() != null;
             collection.mustAdd(topic.setTopicAuthorizedOperations(

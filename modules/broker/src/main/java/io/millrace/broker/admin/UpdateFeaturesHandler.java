@@ -7,6 +7,7 @@ import io.millrace.metadata.command.ControllerResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
@@ -43,7 +44,7 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
                 .map(result -> result instanceof Refused(var code, var message)
                         ? new UpdateFeaturesResponseData()
                                 .setErrorCode(context.countError(code).code())
-                                .setErrorMessage(message)
+                                .setErrorMessage(ErrorMessages.shorten(message))
                         : success(context, request));
     }
 

@@ -7,6 +7,7 @@ import io.millrace.replica.Partition;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.PartitionLookup;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.KeyedLists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +47,7 @@ public final class OffsetForLeaderEpochHandler
     }
 
     private static OffsetForLeaderEpochResponseData response(List<OffsetForLeaderTopicResult> topics) {
-        var all = new OffsetForLeaderTopicResultCollection(topics.size());
+        var all = new OffsetForLeaderTopicResultCollection(KeyedLists.capacityFor(topics.size()));
         topics.forEach(all::add);
         return new OffsetForLeaderEpochResponseData().setTopics(all);
     }

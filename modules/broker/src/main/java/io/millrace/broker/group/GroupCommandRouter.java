@@ -6,11 +6,14 @@ import io.millrace.coordinator.group.state.GroupResponse.FetchedOffset;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
+import io.millrace.request.IncrementalAnswer;
+import io.millrace.request.RequestContext;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.Message;
 
 /// Routes commands to the coordinator of a group: the shard of the group's partition of `__consumer_offsets`.
 public interface GroupCommandRouter {
@@ -32,17 +35,20 @@ public interface GroupCommandRouter {
     ///
     /// @param command  creates the command for a group, given its token
     /// @param toResult what the response for a group becomes
-    default <T> Promise<List<T>> describeEach(
-            Shard caller,
+    default <T extends Message> Promise<List<T>> describeEach(
+            RequestContext context,
             List<String> groups,
             BiFunction<Long, String, GroupCommand> command,
             BiFunction<String, GroupResponse, T> toResult) {
-        return Promise.allOf(
+        return IncrementalAnswer.of(
+                context,
                 groups,
+                group -> group,
                 group -> (group.isEmpty()
                                 ? Promise.<GroupResponse>completed(new Refused(Errors.INVALID_GROUP_ID))
-                                : submit(caller, group, token -> command.apply(token, group)))
-                        .map(response -> toResult.apply(group, response)));
+                                : submit(context.shard(), group, token -> command.apply(token, group)))
+                        .map(response -> toResult.apply(group, response)),
+                group -> toResult.apply(group, new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
     }
 
     /// A consumer has got these offsets, and will go on from them.

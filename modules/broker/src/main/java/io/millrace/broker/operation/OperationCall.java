@@ -1,8 +1,12 @@
 package io.millrace.broker.operation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.metadata.layout.UnreadableRecordException;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.operation.Reply;
 import java.nio.BufferUnderflowException;
@@ -27,6 +31,9 @@ final class OperationCall<Q, A, M extends ApiMessage, R extends ApiMessage> impl
     /// to this many characters, so that it fits into a string of the response.
     private static final int MAX_REASON_CHARS = 1_000;
 
+    private static final String NO_MEMORY =
+            "the node has no memory for so large a request now; repeat it, or send smaller requests";
+
     private sealed interface Decoded<Q> {}
 
     private record WellFormed<Q>(Q question) implements Decoded<Q> {}
@@ -36,6 +43,8 @@ final class OperationCall<Q, A, M extends ApiMessage, R extends ApiMessage> impl
     private final OperationRow<Q, A, M, R> row;
     private final M request;
     private final ApiHandler<ApiMessage, ApiMessage> kafkaHandler;
+
+    private final DecodedSize decodedSize = new DecodedSize(RequestContext.MAX_PARSED_BYTES);
 
     /// Null until it is needed.
     private @Nullable Decoded<Q> decoded;
@@ -82,6 +91,9 @@ final class OperationCall<Q, A, M extends ApiMessage, R extends ApiMessage> impl
     }
 
     private Promise<ApiMessage> answer(RequestContext context, Q question) {
+        // waiting would keep the decoded question, which nobody has paid for
+        if (decodedSize.bytes() > 0 && !context.reserveMemory(decodedSize.bytes()))
+            return Promise.completed(refuse(context, Errors.REQUEST_TIMED_OUT, NO_MEMORY));
         return row.handler().answer(context, question).map(reply -> switch (reply) {
             case Reply.Answered<A>(var answer) -> row.operation().response(request, answer);
             case Reply.Refused<A>(var code, var reason) -> refuse(context, code, reason);
@@ -89,13 +101,14 @@ final class OperationCall<Q, A, M extends ApiMessage, R extends ApiMessage> impl
     }
 
     private ApiMessage refuse(RequestContext context, Errors code, String reason) {
-        return row.operation().refusal(request, context.countError(code), reason);
+        return row.operation()
+                .refusal(request, context.countError(code), requireNonNull(ErrorMessages.shorten(reason)));
     }
 
     private Decoded<Q> decode() {
         if (decoded != null) return decoded;
         try {
-            decoded = new WellFormed<>(row.operation().readRequest(request));
+            decoded = new WellFormed<>(row.operation().readRequest(request, decodedSize));
         } catch (UnreadableRecordException | IllegalArgumentException e) {
             decoded = new Malformed<>(excerpt(String.valueOf(e.getMessage())));
         } catch (BufferUnderflowException _) {

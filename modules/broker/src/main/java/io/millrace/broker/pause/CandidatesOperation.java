@@ -1,6 +1,7 @@
 package io.millrace.broker.pause;
 
 import io.millrace.model.activity.ChildFetches;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.request.coordinator.KafkaFieldReader;
 import io.millrace.request.coordinator.KafkaFieldWriter;
 import io.millrace.wire.PrivateTag;
@@ -42,8 +43,8 @@ public final class CandidatesOperation
     }
 
     @Override
-    public ChildFetches readRequest(ListGroupsRequestData request) {
-        var in = new KafkaFieldReader(contents(request));
+    public ChildFetches readRequest(ListGroupsRequestData request, DecodedSize size) {
+        var in = new KafkaFieldReader(contents(request), size);
         var fetches = new ChildFetches(in.uuid(), in.string(true), new TreeMap<>(), new TreeSet<>());
         for (int left = in.arrayLength(true); left > 0; left--)
             fetches.offsets().put(in.varint(), in.int64());

@@ -12,6 +12,7 @@ import io.millrace.model.access.Acl;
 import io.millrace.model.access.AclFilter;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.LastAdministratorField;
@@ -97,7 +98,7 @@ public final class AclHandlers {
     private static DescribeAclsResponseData refusedDescription(RequestContext context, Errors code, String message) {
         return new DescribeAclsResponseData()
                 .setErrorCode(context.countError(code).code())
-                .setErrorMessage(message);
+                .setErrorMessage(ErrorMessages.shorten(message));
     }
 
     /// Valid ACLs are created together, whatever is wrong with the others.
@@ -142,7 +143,7 @@ public final class AclHandlers {
 
     private static void refuse(
             RequestContext context, AclCreationResult result, Errors code, @Nullable String message) {
-        result.setErrorCode(context.countError(code).code()).setErrorMessage(message);
+        result.setErrorCode(context.countError(code).code()).setErrorMessage(ErrorMessages.shorten(message));
     }
 
     public Promise<DeleteAclsResponseData> delete(RequestContext context, DeleteAclsRequestData request) {
@@ -192,7 +193,7 @@ public final class AclHandlers {
         for (int i = 0; i < filters; i++)
             results.add(new DeleteAclsFilterResult()
                     .setErrorCode(context.countError(code).code())
-                    .setErrorMessage(message));
+                    .setErrorMessage(ErrorMessages.shorten(message)));
         return new DeleteAclsResponseData().setFilterResults(results);
     }
 }

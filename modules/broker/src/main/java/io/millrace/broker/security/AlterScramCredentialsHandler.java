@@ -14,6 +14,7 @@ import io.millrace.metadata.image.ScramUser;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
 import io.millrace.request.login.SaslMechanisms;
@@ -186,7 +187,7 @@ public final class AlterScramCredentialsHandler
                     .add(new AlterUserScramCredentialsResult()
                             .setUser(user.user())
                             .setErrorCode(context.countError(user.code()).code())
-                            .setErrorMessage(user.message()));
+                            .setErrorMessage(ErrorMessages.shorten(user.message())));
         return response;
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.RequestContext;
 import java.util.Collection;
 import java.util.List;
@@ -50,10 +51,10 @@ public final class ScramCredentialsHandler
                                 : new DescribeUserScramCredentialsResult()
                                         .setUser(user)
                                         .setErrorCode(context.countError(code).code())
-                                        .setErrorMessage(
+                                        .setErrorMessage(ErrorMessages.shorten(
                                                 code == Errors.DUPLICATE_RESOURCE
                                                         ? "The request has user %s more than once".formatted(user)
-                                                        : "User %s has no SCRAM credentials".formatted(user))));
+                                                        : "User %s has no SCRAM credentials".formatted(user)))));
         return Promise.completed(response);
     }
 

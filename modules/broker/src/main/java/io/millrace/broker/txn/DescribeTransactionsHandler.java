@@ -7,12 +7,14 @@ import io.millrace.coordinator.txn.TxnResponse.Described;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.IncrementalAnswer;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
+import org.apache.kafka.common.protocol.Errors;
 
 /// DescribeTransactions, version 0: the state of the latest transaction of each transactional id.
 public final class DescribeTransactionsHandler
@@ -29,12 +31,15 @@ public final class DescribeTransactionsHandler
     @Override
     public Promise<DescribeTransactionsResponseData> handle(
             RequestContext context, DescribeTransactionsRequestData request) {
-        var described = request.transactionalIds().stream()
-                .map(id -> transactions
-                        .submit(context.shard(), id, token -> new Describe(token, id))
-                        .map(result -> response(context, id, result)))
-                .toList();
-        return Promise.allOf(described).map(all -> new DescribeTransactionsResponseData().setTransactionStates(all));
+        return IncrementalAnswer.of(
+                        context,
+                        request.transactionalIds(),
+                        id -> id,
+                        id -> transactions
+                                .submit(context.shard(), id, token -> new Describe(token, id))
+                                .map(result -> response(context, id, result)),
+                        id -> response(context, id, new TxnResponse.Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS)))
+                .map(all -> new DescribeTransactionsResponseData().setTransactionStates(all));
     }
 
     private TransactionState response(RequestContext context, String id, TxnResponse result) {

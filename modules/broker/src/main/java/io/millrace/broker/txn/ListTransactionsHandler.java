@@ -40,11 +40,21 @@ public final class ListTransactionsHandler
         var producers = new HashSet<>(request.producerIdFilters());
         return transactions
                 .submitToAll(context.shard(), token -> new ListAll(token, states, producers, request.durationFilter()))
+                .flatMap(results -> context.awaitListing(count(results))
+                        .map(isReserved -> isReserved
+                                ? results
+                                : List.<TxnResponse>of(new TxnResponse.Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS))))
                 .map(results -> response(context, results, pattern.get())
                         .setUnknownStateFilters(states.stream()
                                 .filter(ListTransactionsHandler::isUnknown)
                                 .sorted()
                                 .toList()));
+    }
+
+    private static long count(List<TxnResponse> results) {
+        return results.stream()
+                .mapToLong(result -> result instanceof Listed(var listed) ? listed.size() : 0)
+                .sum();
     }
 
     private static boolean isUnknown(String state) {

@@ -1,5 +1,6 @@
 package io.millrace.client.operation;
 
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.operation.Done;
 import io.millrace.wire.operation.PrivateOperation;
@@ -37,7 +38,7 @@ public final class AccessControlOperation
     }
 
     @Override
-    public Action readRequest(ListPartitionReassignmentsRequestData request) {
+    public Action readRequest(ListPartitionReassignmentsRequestData request, DecodedSize size) {
         return switch (contents(request).get()) {
             case 0 -> Action.PREPARE;
             case 1 -> Action.ENABLE;

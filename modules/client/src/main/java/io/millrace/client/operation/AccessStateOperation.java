@@ -3,6 +3,7 @@ package io.millrace.client.operation;
 import io.millrace.metadata.layout.FieldReader;
 import io.millrace.metadata.layout.FieldWriter;
 import io.millrace.metadata.rights.AccessPolicy.Authorizer;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.operation.PrivateOperation;
 import java.util.List;
@@ -56,7 +57,7 @@ public final class AccessStateOperation
     }
 
     @Override
-    public Boolean readRequest(DescribeClusterRequestData request) {
+    public Boolean readRequest(DescribeClusterRequestData request, DecodedSize size) {
         return contents(request).get() != 0;
     }
 

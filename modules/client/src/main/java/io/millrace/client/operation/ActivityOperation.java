@@ -6,6 +6,7 @@ import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.Conditions;
 import io.millrace.model.activity.KeyReport;
 import io.millrace.model.activity.ReaderReport;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.operation.PrivateOperation;
 import java.nio.ByteBuffer;
@@ -58,7 +59,7 @@ public final class ActivityOperation<A>
     }
 
     @Override
-    public ClientQuery readRequest(DescribeClusterRequestData request) {
+    public ClientQuery readRequest(DescribeClusterRequestData request, DecodedSize size) {
         var contents = contents(request);
         if (contents.remaining() > MAX_QUERY_BYTES)
             throw new IllegalArgumentException("the names in the query are too long");

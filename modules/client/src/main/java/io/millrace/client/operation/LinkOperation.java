@@ -3,6 +3,7 @@ package io.millrace.client.operation;
 import io.millrace.metadata.link.LinkCodec;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.operation.PrivateOperation;
 import java.util.List;
@@ -32,8 +33,8 @@ public final class LinkOperation
     }
 
     @Override
-    public LinkRequest readRequest(ListPartitionReassignmentsRequestData request) {
-        return LinkCodec.decodeRequest(contents(request));
+    public LinkRequest readRequest(ListPartitionReassignmentsRequestData request, DecodedSize size) {
+        return LinkCodec.decodeRequest(contents(request), size);
     }
 
     @Override

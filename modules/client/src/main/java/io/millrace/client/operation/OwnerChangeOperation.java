@@ -1,6 +1,7 @@
 package io.millrace.client.operation;
 
 import io.millrace.metadata.image.OwnerCodec;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.model.owner.OwnerChange;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.operation.Done;
@@ -37,8 +38,8 @@ public final class OwnerChangeOperation
     }
 
     @Override
-    public Changes readRequest(IncrementalAlterConfigsRequestData request) {
-        return new Changes(OwnerCodec.decodeChanges(contents(request)), request.validateOnly());
+    public Changes readRequest(IncrementalAlterConfigsRequestData request, DecodedSize size) {
+        return new Changes(OwnerCodec.decodeChanges(contents(request), size), request.validateOnly());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.client.operation;
 
 import io.millrace.metadata.image.OwnerCodec;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.owner.Ownership;
 import io.millrace.wire.PrivateTag;
@@ -37,7 +38,7 @@ public final class OwnerQueryOperation
     }
 
     @Override
-    public Question readRequest(DescribeConfigsRequestData request) {
+    public Question readRequest(DescribeConfigsRequestData request, DecodedSize size) {
         return new Question(OwnerCodec.decodeQuery(contents(request)));
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.client.operation;
 
 import io.millrace.metadata.storage.StorageCodec;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.wire.PrivateTag;
@@ -34,8 +35,8 @@ public final class StorageOperation
     }
 
     @Override
-    public StorageQuery readRequest(ListPartitionReassignmentsRequestData request) {
-        return StorageCodec.decodeQuery(contents(request));
+    public StorageQuery readRequest(ListPartitionReassignmentsRequestData request, DecodedSize size) {
+        return StorageCodec.decodeQuery(contents(request), size);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.millrace.metadata.layout.FieldReader;
 import io.millrace.metadata.layout.FieldWriter;
 import io.millrace.metadata.layout.VersionedMessage;
 import io.millrace.model.access.Client;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.operation.PrivateOperation;
 import java.util.List;
@@ -65,8 +66,8 @@ public final class LinkQueryOperation
     }
 
     @Override
-    public LinkQuery readRequest(ListPartitionReassignmentsRequestData request) {
-        return QUERY.decode(contents(request), (type, in) -> switch (type) {
+    public LinkQuery readRequest(ListPartitionReassignmentsRequestData request, DecodedSize size) {
+        return QUERY.decode(contents(request), size, (type, in) -> switch (type) {
             case 1 -> new LinkQuery.OfReplicas(in.longNumber(), in.list(in::uuid));
             case 2 -> new LinkQuery.OfFindings(in.uuid());
             case 3 -> new LinkQuery.OfSource(in.uuid());

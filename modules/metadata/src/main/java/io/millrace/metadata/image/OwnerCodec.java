@@ -3,6 +3,7 @@ package io.millrace.metadata.image;
 import io.millrace.metadata.layout.FieldReader;
 import io.millrace.metadata.layout.FieldWriter;
 import io.millrace.metadata.layout.UnreadableRecordException;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.owner.OwnerChange;
 import io.millrace.model.owner.Ownership;
@@ -55,7 +56,12 @@ public final class OwnerCodec {
     }
 
     public static List<OwnerChange> decodeChanges(ByteBuffer bytes) {
-        var in = new FieldReader(bytes);
+        return decodeChanges(bytes, DecodedSize.UNLIMITED);
+    }
+
+    /// The same for the request of a client.
+    public static List<OwnerChange> decodeChanges(ByteBuffer bytes, DecodedSize size) {
+        var in = new FieldReader(bytes, size);
         return list(in, () -> new OwnerChange(object(in), in.text(), in.optional(() -> ownership(in))));
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.metadata.layout;
 
+import io.millrace.model.metrics.DecodedSize;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -18,8 +19,15 @@ public final class FieldReader {
     private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
     private final ByteBuffer bytes;
+    private final DecodedSize size;
 
     public FieldReader(ByteBuffer bytes) {
+        this(bytes, DecodedSize.UNLIMITED);
+    }
+
+    /// For the request of a client.
+    public FieldReader(ByteBuffer bytes, DecodedSize size) {
+        this.size = size;
         this.bytes = bytes;
     }
 
@@ -29,6 +37,10 @@ public final class FieldReader {
 
     /// The number of elements that follow, each at least one byte long.
     public int count() {
+        return size.addList(length());
+    }
+
+    private int length() {
         long value = unsignedVarint();
         if (value < 0 || value > bytes.remaining())
             throw new UnreadableRecordException("length %s exceeds the remaining %d bytes"
@@ -77,14 +89,14 @@ public final class FieldReader {
 
     /// A view of length-prefixed bytes.
     public ByteBuffer bytes() {
-        int length = count();
+        int length = length();
         var slice = bytes.slice(bytes.position(), length);
         bytes.position(bytes.position() + length);
         return slice;
     }
 
     public String text() {
-        var utf8 = new byte[count()];
+        var utf8 = new byte[length()];
         bytes.get(utf8);
         var text = new String(utf8, StandardCharsets.UTF_8);
         // only a decoder tells invalid bytes from a replacement character that was written, and it is slow
@@ -124,7 +136,7 @@ public final class FieldReader {
 
     /// A length-prefixed section, as a separate reader.
     public FieldReader nested() {
-        return new FieldReader(bytes());
+        return new FieldReader(bytes(), size);
     }
 
     private long unsignedVarint() {

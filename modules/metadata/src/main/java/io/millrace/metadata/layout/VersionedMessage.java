@@ -1,5 +1,6 @@
 package io.millrace.metadata.layout;
 
+import io.millrace.model.metrics.DecodedSize;
 import java.nio.ByteBuffer;
 
 /// The envelope of a message or a stored object: type, version and length, followed by the fields.
@@ -28,7 +29,12 @@ public record VersionedMessage(String description, int version) {
     }
 
     public <T> T decode(ByteBuffer bytes, Body<T> body) {
-        var in = new FieldReader(bytes.slice());
+        return decode(bytes, DecodedSize.UNLIMITED, body);
+    }
+
+    /// The same for the request of a client.
+    public <T> T decode(ByteBuffer bytes, DecodedSize size, Body<T> body) {
+        var in = new FieldReader(bytes.slice(), size);
         int type = in.unsignedByte();
         int messageVersion = in.unsignedByte();
         if (messageVersion < 1 || messageVersion > version)

@@ -15,6 +15,7 @@ import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.PlanItem;
 import io.millrace.model.link.Uncopied;
+import io.millrace.model.metrics.DecodedSize;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -119,7 +120,12 @@ public final class LinkCodec {
 
     /// @throws UnreadableRecordException when the bytes are invalid, or were sent by a newer release
     public static LinkRequest decodeRequest(ByteBuffer bytes) {
-        return REQUEST.decode(bytes, (type, in) -> switch (type) {
+        return decodeRequest(bytes, DecodedSize.UNLIMITED);
+    }
+
+    /// The same for the request of a client.
+    public static LinkRequest decodeRequest(ByteBuffer bytes, DecodedSize size) {
+        return REQUEST.decode(bytes, size, (type, in) -> switch (type) {
             case 1 -> new LinkRequest.Create(in.text(), readSpec(in), readConfig(in), in.flag());
             case 2 -> new LinkRequest.Alter(in.text(), readSpec(in), in.optional(() -> readConfig(in)));
             case 3 -> new LinkRequest.Describe(in.optional(in::text));

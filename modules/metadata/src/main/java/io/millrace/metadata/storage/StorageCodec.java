@@ -5,6 +5,7 @@ import io.millrace.metadata.image.ValueCodecs;
 import io.millrace.metadata.layout.FieldReader;
 import io.millrace.metadata.layout.FieldWriter;
 import io.millrace.metadata.layout.VersionedMessage;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.model.storage.PartitionStorage;
 import io.millrace.model.storage.PartitionStorage.Tiering;
 import io.millrace.model.storage.StorageAnswer;
@@ -80,7 +81,12 @@ public final class StorageCodec {
 
     /// @throws UnreadableRecordException when the bytes are invalid, or were sent by a newer release
     public static StorageQuery decodeQuery(ByteBuffer bytes) {
-        return QUERY.decode(bytes, (type, in) -> switch (type) {
+        return decodeQuery(bytes, DecodedSize.UNLIMITED);
+    }
+
+    /// The same for the request of a client.
+    public static StorageQuery decodeQuery(ByteBuffer bytes, DecodedSize size) {
+        return QUERY.decode(bytes, size, (type, in) -> switch (type) {
             case 1 -> new StorageQuery.Status();
             case 4 -> new StorageQuery.ListBackups();
             case 5 -> new StorageQuery.Flush(in.longNumber());

@@ -34,9 +34,13 @@ public sealed interface PlanRequest {
     /// @throws IllegalArgumentException when the text is not a request, or is one of a newer release
     static PlanRequest decode(ByteBuffer bytes) {
         if (!bytes.hasRemaining()) return new Balance();
+        if (bytes.remaining() > 100) throw new IllegalArgumentException("too long for a request for a plan");
         var columns = StandardCharsets.UTF_8.decode(bytes).toString().split("\t", -1);
         if (columns.length != 3 || !columns[0].equals("empty"))
             throw new IllegalArgumentException("not a request for a plan: " + String.join(" ", columns));
+        if (!columns[2].matches("any|any-or-none|\\d{1,9}"))
+            throw new IllegalArgumentException(
+                    "replicas move to any, any-or-none, or the id of a node, not to " + columns[2]);
         return new EmptyNode(Integer.parseInt(columns[1]), columns[2]);
     }
 }

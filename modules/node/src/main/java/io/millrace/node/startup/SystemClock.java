@@ -1,6 +1,7 @@
 package io.millrace.node.startup;
 
 import io.millrace.model.Clock;
+import java.lang.management.ManagementFactory;
 
 /// The clocks of the machine.
 public final class SystemClock implements Clock {
@@ -13,5 +14,10 @@ public final class SystemClock implements Clock {
     @Override
     public long wallMs() {
         return System.currentTimeMillis();
+    }
+
+    @Override
+    public long threadCpuNs() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.queue.retention;
 
 import io.millrace.coordinator.group.state.GroupCommand.PositionQuery;
 import io.millrace.coordinator.group.state.TopicPartitions;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.model.retention.GroupPosition;
 import io.millrace.request.coordinator.KafkaFieldReader;
 import io.millrace.request.coordinator.KafkaFieldWriter;
@@ -46,8 +47,8 @@ public final class GroupPositionsOperation
     }
 
     @Override
-    public Question readRequest(ListGroupsRequestData request) {
-        var in = new KafkaFieldReader(contents(request));
+    public Question readRequest(ListGroupsRequestData request, DecodedSize size) {
+        var in = new KafkaFieldReader(contents(request), size);
         var queries = new ArrayList<PositionQuery>();
         for (int left = in.arrayLength(true); left > 0; left--) {
             var topic = in.string(true);

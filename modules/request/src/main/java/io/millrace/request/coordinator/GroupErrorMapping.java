@@ -1,5 +1,8 @@
 package io.millrace.request.coordinator;
 
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.RequestContext;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +31,7 @@ public final class GroupErrorMapping {
 
     /// The message for a client: the reason if there is one, else Kafka's text for the code.
     public static String messageOf(short code, @Nullable String reason) {
-        return reason == null ? Errors.forCode(code).message() : reason;
+        return reason == null ? Errors.forCode(code).message() : requireNonNull(ErrorMessages.shorten(reason));
     }
 
     /// The exception for a response of a type that the command cannot have.

@@ -1,5 +1,6 @@
 package io.millrace.request.coordinator;
 
+import io.millrace.model.metrics.DecodedSize;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,8 +16,15 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaFieldReader {
 
     private final ByteBuffer in;
+    private final DecodedSize decodedSize;
 
     public KafkaFieldReader(ByteBuffer bytes) {
+        this(bytes, DecodedSize.UNLIMITED);
+    }
+
+    /// For the request of a client.
+    public KafkaFieldReader(ByteBuffer bytes, DecodedSize decodedSize) {
+        this.decodedSize = decodedSize;
         in = bytes.duplicate();
     }
 
@@ -65,7 +73,7 @@ public final class KafkaFieldReader {
         if (count < 0 || count > in.remaining()) {
             throw new IllegalArgumentException(count + " array elements in " + in.remaining() + " bytes");
         }
-        return count;
+        return decodedSize.addList(count);
     }
 
     /// Reads the length of a nullable array; 0 for null.
@@ -119,7 +127,7 @@ public final class KafkaFieldReader {
             int size = varint();
             if (isWanted) {
                 require(size);
-                found = new KafkaFieldReader(in.slice(in.position(), size));
+                found = new KafkaFieldReader(in.slice(in.position(), size), decodedSize);
             }
             skip(size);
         }

@@ -1,6 +1,7 @@
 package io.millrace.tiering.cut;
 
 import io.millrace.metadata.layout.FieldReader;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.operation.PrivateOperation;
 import java.nio.ByteBuffer;
@@ -28,8 +29,8 @@ public final class CutOperation
     }
 
     @Override
-    public CutRequest readRequest(ListTransactionsRequestData request) {
-        return CutCodec.request(new FieldReader(contents(request)));
+    public CutRequest readRequest(ListTransactionsRequestData request, DecodedSize size) {
+        return CutCodec.request(new FieldReader(contents(request), size));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.millrace.model.access.Acl;
 import io.millrace.model.access.Client;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -51,7 +52,7 @@ public final class AccessQuestionOperation
     }
 
     @Override
-    public Question readRequest(DescribeAclsRequestData request) {
+    public Question readRequest(DescribeAclsRequestData request, DecodedSize size) {
         var operation = Operation.of(request.operation());
         var type = ResourceType.of(request.resourceTypeFilter());
         var name = request.resourceNameFilter();

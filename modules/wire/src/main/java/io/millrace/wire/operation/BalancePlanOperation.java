@@ -2,6 +2,7 @@ package io.millrace.wire.operation;
 
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import java.util.Optional;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
@@ -30,7 +31,7 @@ public final class BalancePlanOperation
     }
 
     @Override
-    public PlanRequest readRequest(ListPartitionReassignmentsRequestData request) {
+    public PlanRequest readRequest(ListPartitionReassignmentsRequestData request, DecodedSize size) {
         return PlanRequest.decode(contents(request));
     }
 

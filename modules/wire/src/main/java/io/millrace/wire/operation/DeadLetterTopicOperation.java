@@ -1,5 +1,6 @@
 package io.millrace.wire.operation;
 
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -41,7 +42,7 @@ public final class DeadLetterTopicOperation
     }
 
     @Override
-    public Creation readRequest(AlterShareGroupOffsetsRequestData request) {
+    public Creation readRequest(AlterShareGroupOffsetsRequestData request, DecodedSize size) {
         return new Creation(
                 request.groupId(),
                 only(request.topics(), "topic").topicName(),

@@ -6,6 +6,7 @@ import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.delay.DelayedPosition;
 import io.millrace.model.delay.DelayedQuery;
 import io.millrace.model.delay.DelayedRecord;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.model.record.LogRecord;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
@@ -103,7 +104,7 @@ public final class DelayedRecordsOperation
     }
 
     @Override
-    public Question readRequest(ApiMessage request) {
+    public Question readRequest(ApiMessage request, DecodedSize size) {
         var in = contents(request);
         var topicId = new Uuid(in.getLong(), in.getLong());
         int log = in.getInt();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.model.DeliveryCounts;
 import io.millrace.model.DeliveryStall;
 import io.millrace.model.IgnoredHeader;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.DeletedUnreadField;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
@@ -46,7 +47,8 @@ public final class DeliveryCountsOperation
     }
 
     @Override
-    public List<DescribeShareGroupOffsetsRequestGroup> readRequest(DescribeShareGroupOffsetsRequestData request) {
+    public List<DescribeShareGroupOffsetsRequestGroup> readRequest(
+            DescribeShareGroupOffsetsRequestData request, DecodedSize size) {
         return request.groups();
     }
 

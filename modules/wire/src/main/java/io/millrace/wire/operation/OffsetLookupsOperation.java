@@ -6,6 +6,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.activity.ClientReport;
 import io.millrace.model.activity.OffsetLookups;
 import io.millrace.model.activity.ParentReading;
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -46,7 +47,7 @@ public final class OffsetLookupsOperation
     }
 
     @Override
-    public Question readRequest(ListOffsetsRequestData request) {
+    public Question readRequest(ListOffsetsRequestData request, DecodedSize size) {
         var in = contents(request);
         var partition = new PartitionId(new Uuid(in.getLong(), in.getLong()), in.getInt());
         var client = UTF_8.decode(in).toString().split(" ", 2);

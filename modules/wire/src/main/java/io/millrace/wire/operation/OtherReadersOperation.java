@@ -2,6 +2,7 @@ package io.millrace.wire.operation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -60,7 +61,7 @@ public final class OtherReadersOperation
     }
 
     @Override
-    public Question readRequest(ListGroupsRequestData request) {
+    public Question readRequest(ListGroupsRequestData request, DecodedSize size) {
         var contents = contents(request);
         if (contents.remaining() > MAX_QUESTION_BYTES)
             throw new IllegalArgumentException("the names in the question are too long");

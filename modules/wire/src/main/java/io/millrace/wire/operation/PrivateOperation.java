@@ -1,5 +1,6 @@
 package io.millrace.wire.operation;
 
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -34,12 +35,12 @@ public abstract class PrivateOperation<Q, A, M extends ApiMessage, R extends Api
     /// The request that a sender sends.
     public abstract M request(Q question);
 
-    /// Decodes a request for which [#isIn] holds. Its bytes may be from anybody, so a count in them must not
-    /// decide alone how much memory is allocated.
+    /// Decodes a request for which [#isIn] holds. Its bytes may be from anybody, so every list in them must
+    /// be reported to `size` before it is read. The readers of fields do that if they get `size`.
     ///
     /// A malformed request throws `IllegalArgumentException`, `BufferUnderflowException`, or the
     /// `UnreadableRecordException` of the codecs in `metadata`.
-    public abstract Q readRequest(M request);
+    public abstract Q readRequest(M request, DecodedSize size);
 
     /// The response with which a node answers `request`.
     public abstract R response(M request, A answer);

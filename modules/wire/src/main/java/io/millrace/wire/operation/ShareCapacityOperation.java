@@ -1,5 +1,6 @@
 package io.millrace.wire.operation;
 
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.ShareCapacityField;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class ShareCapacityOperation
     }
 
     @Override
-    public Question readRequest(DescribeShareGroupOffsetsRequestData request) {
+    public Question readRequest(DescribeShareGroupOffsetsRequestData request, DecodedSize size) {
         var group = only(request.groups(), "group");
         int partitions = ShareCapacityField.read(group);
         if (partitions == 0) throw new IllegalArgumentException("the number of partitions must be positive");

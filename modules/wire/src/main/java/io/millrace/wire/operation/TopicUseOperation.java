@@ -2,6 +2,7 @@ package io.millrace.wire.operation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class TopicUseOperation
     }
 
     @Override
-    public Question readRequest(DescribeShareGroupOffsetsRequestData request) {
+    public Question readRequest(DescribeShareGroupOffsetsRequestData request, DecodedSize size) {
         return new Question(
                 only(request.groups(), "group").groupId(),
                 UTF_8.decode(contents(request)).toString());

@@ -2,6 +2,7 @@ package io.millrace.wire.operation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.wire.PrivateTag;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +40,9 @@ public final class UndoObstacleOperation
     }
 
     @Override
-    public List<String> readRequest(DescribeClusterRequestData request) {
+    public List<String> readRequest(DescribeClusterRequestData request, DecodedSize size) {
         var topics = names(UTF_8.decode(contents(request)).toString());
+        size.addList(topics.size());
         if (!topics.stream().allMatch(Topic::isValid))
             throw new IllegalArgumentException("it needs at most %d names of topics".formatted(MAX_TOPICS));
         return topics;

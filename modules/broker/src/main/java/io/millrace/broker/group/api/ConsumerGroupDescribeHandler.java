@@ -35,7 +35,7 @@ public final class ConsumerGroupDescribeHandler
     public Promise<ConsumerGroupDescribeResponseData> handle(
             RequestContext context, ConsumerGroupDescribeRequestData request) {
         return groups.describeEach(
-                        context.shard(),
+                        context,
                         request.groupIds(),
                         DescribeConsumers::new,
                         (group, result) -> response(context, group, request.includeAuthorizedOperations(), result))

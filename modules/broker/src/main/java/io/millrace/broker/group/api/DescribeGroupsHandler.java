@@ -8,6 +8,8 @@ import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.AuthorizedOperations;
+import io.millrace.request.ErrorMessages;
+import io.millrace.request.IncrementalAnswer;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
 import io.millrace.wire.GenerationField;
@@ -31,11 +33,14 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
 
     @Override
     public Promise<DescribeGroupsResponseData> handle(RequestContext context, DescribeGroupsRequestData request) {
-        var described = request.groups().stream()
-                .map(group -> groups.submit(context.shard(), group, token -> new Describe(token, group))
-                        .map(result -> response(context, group, request, result)))
-                .toList();
-        return Promise.allOf(described).map(all -> new DescribeGroupsResponseData().setGroups(all));
+        return IncrementalAnswer.of(
+                        context,
+                        request.groups(),
+                        group -> group,
+                        group -> groups.submit(context.shard(), group, token -> new Describe(token, group))
+                                .map(result -> response(context, group, request, result)),
+                        group -> response(context, group, request, new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS)))
+                .map(all -> new DescribeGroupsResponseData().setGroups(all));
     }
 
     private static DescribedGroup response(
@@ -48,7 +53,7 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
                 boolean isMissing = described.code() != Errors.NONE;
                 if (isMissing && context.version() >= FIRST_VERSION_WITH_GROUP_ID_NOT_FOUND) {
                     response.setErrorCode(context.countError(described.code()).code())
-                            .setErrorMessage("Group " + group + " not found.");
+                            .setErrorMessage(ErrorMessages.shorten("Group " + group + " not found."));
                 } else if (request.includeAuthorizedOperations()) {
                     response.setAuthorizedOperations(AuthorizedOperations.ofGroup(context, group));
                 }

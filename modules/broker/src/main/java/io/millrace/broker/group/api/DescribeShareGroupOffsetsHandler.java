@@ -16,6 +16,7 @@ import io.millrace.queue.sharestate.ShareStateStore.ReadResult;
 import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.ConcurrencyLimiter;
+import io.millrace.request.IncrementalAnswer;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
 import io.millrace.wire.DeletedUnreadField;
@@ -57,7 +58,12 @@ public final class DescribeShareGroupOffsetsHandler
     @Override
     public Promise<DescribeShareGroupOffsetsResponseData> handle(
             RequestContext context, DescribeShareGroupOffsetsRequestData request) {
-        return Promise.allOf(request.groups(), group -> describe(context, group))
+        return IncrementalAnswer.of(
+                        context,
+                        request.groups(),
+                        DescribeShareGroupOffsetsRequestGroup::groupId,
+                        group -> describe(context, group),
+                        group -> refused(context, group.groupId(), Errors.COORDINATOR_LOAD_IN_PROGRESS))
                 .map(all -> new DescribeShareGroupOffsetsResponseData().setGroups(all));
     }
 

@@ -38,6 +38,9 @@ public final class JoinGroupHandler implements ApiHandler<JoinGroupRequestData, 
     private static final int FIRST_VERSION_WITH_SKIP_ASSIGNMENT = 9;
     private static final int MAX_REASON_CHARS = 255;
 
+    /// Clients offer a few. The coordinator compares those of all members with each other.
+    private static final int MAX_PROTOCOLS = 100;
+
     private final GroupCommandRouter groups;
     private final Supplier<Uuid> memberIds;
 
@@ -48,6 +51,10 @@ public final class JoinGroupHandler implements ApiHandler<JoinGroupRequestData, 
 
     @Override
     public Promise<JoinGroupResponseData> handle(RequestContext context, JoinGroupRequestData request) {
+        if (request.protocols().size() > MAX_PROTOCOLS) {
+            context.setErrorMessage("a member may offer at most " + MAX_PROTOCOLS + " assignors");
+            return Promise.completed(refused(context, Errors.INVALID_REQUEST, request.memberId()));
+        }
         int version = context.version();
         if (request.memberId().isEmpty()) context.connectionState().positions().onStart(context.image());
         var member = new MemberRef(request.memberId(), request.groupInstanceId());

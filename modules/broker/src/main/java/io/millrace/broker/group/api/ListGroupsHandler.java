@@ -16,6 +16,7 @@ import io.millrace.wire.PrivateTag;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
@@ -41,16 +42,26 @@ public final class ListGroupsHandler implements ApiHandler<ListGroupsRequestData
                 .filter(name -> access.allowsForTopic(Operation.DESCRIBE, name))
                 .orElse("");
         return groups.submitToAll(context.shard(), token -> new ListAll(token, states, types, topic))
-                .map(results -> {
-                    var response = response(context, results.values());
-                    // the right to describe the cluster shows the names of groups, but not what they read
-                    if (!topic.isEmpty())
-                        response.groups()
-                                .removeIf(group -> !access.allowsForGroup(Operation.DESCRIBE, group.groupId()));
-                    return PrivateTag.LISTED_COORDINATORS.isIn(request)
-                            ? withCoordinators(context, results, response)
-                            : response;
-                });
+                .flatMap(results -> context.awaitListing(count(results.values()))
+                        .map(isReserved -> {
+                            if (!isReserved)
+                                return response(context, List.of(new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
+                            var response = response(context, results.values());
+                            // the right to describe the cluster shows the names of groups, but not what they read
+                            if (!topic.isEmpty())
+                                response.groups()
+                                        .removeIf(group -> !access.allowsForGroup(Operation.DESCRIBE, group.groupId()));
+                            return PrivateTag.LISTED_COORDINATORS.isIn(request)
+                                    ? withCoordinators(context, results, response)
+                                    : response;
+                        }));
+    }
+
+    private static long count(Collection<GroupResponse> results) {
+        return results.stream()
+                .mapToLong(result ->
+                        result instanceof Listed listed ? listed.groups().size() : 0)
+                .sum();
     }
 
     private static ListGroupsResponseData withCoordinators(

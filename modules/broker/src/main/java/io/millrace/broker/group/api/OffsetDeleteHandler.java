@@ -10,6 +10,7 @@ import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.wire.KeyedLists;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -39,8 +40,8 @@ public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequest
         if (group.isEmpty()) return Promise.completed(refused(context, Errors.INVALID_GROUP_ID));
 
         var requested = partitionsByTopic(request);
-        var response =
-                new OffsetDeleteResponseData().setTopics(new OffsetDeleteResponseTopicCollection(requested.size()));
+        var response = new OffsetDeleteResponseData()
+                .setTopics(new OffsetDeleteResponseTopicCollection(KeyedLists.capacityFor(requested.size())));
         var topics = new ArrayList<TopicPartitions>();
         var pending = new ArrayList<OffsetDeleteResponsePartition>();
         var image = context.image();
@@ -48,7 +49,8 @@ public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequest
             var existing = image.readableTopic(name);
             var topicResponse = new OffsetDeleteResponseTopic()
                     .setName(name)
-                    .setPartitions(new OffsetDeleteResponsePartitionCollection(partitions.size()));
+                    .setPartitions(
+                            new OffsetDeleteResponsePartitionCollection(KeyedLists.capacityFor(partitions.size())));
             var indexes = new ArrayList<Integer>();
             for (int index : partitions) {
                 var partitionResponse = new OffsetDeleteResponsePartition().setPartitionIndex(index);

@@ -15,6 +15,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.IncrementalAnswer;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
 import io.millrace.wire.DeletedUnreadField;
@@ -89,10 +90,18 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
         if (version < FIRST_VERSION_WITH_GROUPS)
             return fetch(context, singleGroup(request), format).map(group -> singleGroupResponse(group, version));
 
-        var fetched = new ArrayList<Promise<OffsetFetchResponseGroup>>(
-                request.groups().size());
-        for (var group : request.groups()) fetched.add(fetch(context, group, format));
-        return Promise.allOf(fetched).map(OffsetFetchHandler::groupsResponse);
+        return IncrementalAnswer.of(
+                        context,
+                        request.groups(),
+                        OffsetFetchRequestGroup::groupId,
+                        group -> fetch(context, group, format),
+                        group -> response(
+                                context,
+                                context.image(),
+                                group,
+                                format,
+                                new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS)))
+                .map(OffsetFetchHandler::groupsResponse);
     }
 
     private static OffsetFetchRequestGroup singleGroup(OffsetFetchRequestData request) {

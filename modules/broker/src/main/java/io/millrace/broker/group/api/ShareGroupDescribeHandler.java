@@ -38,7 +38,7 @@ public final class ShareGroupDescribeHandler
     public Promise<ShareGroupDescribeResponseData> handle(
             RequestContext context, ShareGroupDescribeRequestData request) {
         return groups.describeEach(
-                        context.shard(),
+                        context,
                         request.groupIds(),
                         DescribeShareGroup::new,
                         (group, result) -> response(context, group, request.includeAuthorizedOperations(), result))

@@ -47,7 +47,7 @@ public final class StreamsGroupDescribeHandler
     public Promise<StreamsGroupDescribeResponseData> handle(
             RequestContext context, StreamsGroupDescribeRequestData request) {
         return groups.describeEach(
-                        context.shard(),
+                        context,
                         request.groupIds(),
                         DescribeStreams::new,
                         (group, result) -> response(context, request, group, result))

@@ -1,6 +1,5 @@
 package io.millrace.broker.group.api;
 
-import io.millrace.broker.admin.ErrorMessages;
 import io.millrace.broker.group.GroupCommandRouter;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupResponse;
@@ -17,6 +16,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.ErrorMessages;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.millrace.broker.admin;
+package io.millrace.request;
 
 import org.jspecify.annotations.Nullable;
 
