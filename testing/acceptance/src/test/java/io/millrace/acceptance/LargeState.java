@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -26,6 +27,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -48,7 +50,8 @@ import org.apache.kafka.common.resource.ResourceType;
 /// with many members. Group 3 is a classic group whose member has a large subscription.
 ///
 /// @param topicIds by the number of the topic
-record LargeState(List<Uuid> topicIds) {
+/// @param producerId of [#transactionalId] 0, whose epoch is 0
+record LargeState(List<Uuid> topicIds, long producerId) {
 
     static final int TOPICS = 10_000;
     static final int PARTITIONS = 200;
@@ -68,6 +71,13 @@ record LargeState(List<Uuid> topicIds) {
 
     static String group(int number) {
         return "group-" + number;
+    }
+
+    /// For a number beyond [#TOPICS], an id that no topic has, and that is as random as real ids.
+    Uuid topicId(int number) {
+        if (number < TOPICS) return topicIds.get(number);
+        var random = new SplittableRandom(number);
+        return new Uuid(random.nextLong(), random.nextLong());
     }
 
     static String user(int number) {
@@ -97,7 +107,7 @@ record LargeState(List<Uuid> topicIds) {
                 4,
                 TRANSACTIONAL_IDS,
                 i -> new InitProducerIdRequestData()
-                        .setTransactionalId(transactionalId(i))
+                        .setTransactionalId(transactionalId(i + 1))
                         .setTransactionTimeoutMs(TIMEOUT_MS));
         send(rpc, ApiKeys.CREATE_ACLS, 3, ACLS / PER_REQUEST, LargeState::acls);
         send(rpc, ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, USERS / PER_REQUEST, LargeState::users);
@@ -133,7 +143,13 @@ record LargeState(List<Uuid> topicIds) {
                         .setGroupId(group(2))
                         .setMemberId("member-" + i)
                         .setSubscribedTopicNames(List.of(topic(0))));
-        return new LargeState(ids);
+        InitProducerIdResponseData producer = rpc.call(
+                ApiKeys.INIT_PRODUCER_ID,
+                4,
+                new InitProducerIdRequestData()
+                        .setTransactionalId(transactionalId(0))
+                        .setTransactionTimeoutMs(900_000));
+        return new LargeState(ids, producer.producerId());
     }
 
     static List<Uuid> createTopics(RawConnection rpc, List<String> names, int partitions) throws IOException {

@@ -66,9 +66,7 @@ final class StrainedNode implements AutoCloseable {
         var cpuBefore = cpuTime();
         long startNs = System.nanoTime();
         var problems = new ArrayList<String>();
-        var response = new FutureTask<>(request);
-        Thread.ofPlatform().daemon().start(response);
-        var outcome = writeUntilDone(response, problems);
+        var outcome = writeDuring(request, problems);
         var cpu = cpuTime().minus(cpuBefore);
         if (cpu.compareTo(MAX_CPU_PER_REQUEST) > 0) problems.add("it took " + cpu.toSeconds() + " s of CPU time");
         var log = broker.log();
@@ -87,17 +85,21 @@ final class StrainedNode implements AutoCloseable {
         return false;
     }
 
-    /// The last write begins after the response.
-    private String writeUntilDone(FutureTask<String> response, List<String> problems) {
+    /// The bystander has a connection to each of the two event loops. Its last write begins after the response.
+    private String writeDuring(Callable<String> request, List<String> problems) {
         long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-        try (var bystander = RawConnection.connect(broker.port(), TIMEOUT)) {
+        try (var first = RawConnection.connect(broker.port(), TIMEOUT);
+                var second = RawConnection.connect(broker.port(), TIMEOUT)) {
+            var response = new FutureTask<>(request);
+            Thread.ofPlatform().daemon().start(response);
             while (System.nanoTime() - deadlineNs < 0) {
                 try {
                     var outcome = response.get(WRITE_INTERVAL_MS, TimeUnit.MILLISECONDS);
-                    write(bystander, problems);
+                    write(first, problems);
                     return outcome;
                 } catch (TimeoutException _) {
-                    write(bystander, problems);
+                    write(first, problems);
+                    write(second, problems);
                 }
             }
             problems.add("there is no response");
@@ -114,7 +116,11 @@ final class StrainedNode implements AutoCloseable {
     private void write(RawConnection bystander, List<String> problems) throws IOException {
         var before = cpuTime();
         var written = BatchRequests.send(bystander, BYSTANDER_TOPIC, 0, BatchRequests.uncompressed("a"));
-        if (written.errorCode() != 0) throw new IOException("error " + written.errorCode());
+        if (written.errorCode() != 0) {
+            var log = broker.log();
+            throw new IOException(
+                    "error " + written.errorCode() + ", after " + log.subList(Math.max(0, log.size() - 3), log.size()));
+        }
         var waited = cpuTime().minus(before);
         if (waited.compareTo(MAX_CPU_PER_WRITE) > 0)
             problems.add("the bystander waited for " + waited.toSeconds() + " s of CPU time");
@@ -147,7 +153,8 @@ final class StrainedNode implements AutoCloseable {
 
     private static BrokerProcess startBroker(Map<String, String> settings) {
         // whatever a request names as a host, the node asks no name server for it
-        var millrace = new Millrace(Millrace.launcher(), " -Xmx256m -Djdk.net.hosts.file=/etc/hosts");
+        var millrace = new Millrace(
+                Millrace.launcher(), " -Xmx256m -XX:ActiveProcessorCount=2 -Djdk.net.hosts.file=/etc/hosts");
         return BrokerProcess.start(millrace, settings, BrokerSetup.Detour.NONE);
     }
 
