@@ -1,5 +1,6 @@
 package io.millrace.client.operation;
 
+import io.millrace.model.metrics.DecodedSize;
 import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.operation.Done;
@@ -43,7 +44,7 @@ public final class MemoryOperation
     }
 
     @Override
-    public Done readRequest(DescribeClusterRequestData request) {
+    public Done readRequest(DescribeClusterRequestData request, DecodedSize size) {
         return new Done();
     }
 
