@@ -240,7 +240,7 @@ public sealed interface Failure {
     record NoMemory() implements Failure {
         @Override
         public String detail() {
-            return "other requests, partitions and groups take all memory for messages";
+            return "other requests, partitions and groups take the memory of this node";
         }
     }
 

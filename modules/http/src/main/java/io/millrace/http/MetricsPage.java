@@ -3,6 +3,7 @@ package io.millrace.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
+import io.millrace.model.metrics.MemoryAccount;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import java.security.MessageDigest;
@@ -12,9 +13,15 @@ import org.jspecify.annotations.Nullable;
 /// `GET /metrics`: all metrics, in Prometheus' text format, or in OpenMetrics' if the request accepts that.
 final class MetricsPage implements HttpResource {
 
+    /// The snapshot of a series. Its text is sent while it is written.
+    private static final int SERIES_BYTES = 200;
+
     private final PrometheusMetrics metrics;
     private final String token;
     private @Nullable ExpositionFormats formats;
+
+    /// Of the last scrape. Shared by the threads of the requests.
+    private volatile long series;
 
     /// @param token the bearer token that a request needs; empty if it needs none
     MetricsPage(PrometheusMetrics metrics, String token) {
@@ -28,7 +35,19 @@ final class MetricsPage implements HttpResource {
             return Response.error(401, "send the value of monitoring.token as a bearer token");
         var writer = writer(request.getFirst("Accept"));
         var snapshots = metrics.scrape();
+        series = snapshots.stream()
+                .mapToLong(each -> each.getDataPoints().size())
+                .sum();
         return new Response(200, writer.getContentType(), Response.UNKNOWN_LENGTH, out -> writer.write(out, snapshots));
+    }
+
+    MemoryAccount account() {
+        return metrics.memory();
+    }
+
+    /// What the next response keeps until its client has read it. It is never too much for the account.
+    long expectedBytes() {
+        return Math.min(SERIES_BYTES * series, account().maxReservationBytes() / 2);
     }
 
     /// The time of the comparison depends only on the length of what the client has sent.

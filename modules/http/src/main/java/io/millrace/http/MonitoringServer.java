@@ -9,6 +9,7 @@ import io.millrace.http.server.HttpListener;
 import io.millrace.http.server.ServerTls;
 import io.millrace.http.sso.SingleSignOn;
 import io.millrace.http.sso.SingleSignOnApi;
+import io.millrace.model.metrics.WorkMemory;
 import io.millrace.model.system.Interruptions;
 import java.io.IOException;
 import java.net.BindException;
@@ -66,6 +67,7 @@ public final class MonitoringServer implements AutoCloseable {
         """;
 
     private final HttpListener listener;
+    private final MetricsPage metrics;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore requestPermits = new Semaphore(MAX_CONCURRENT_REQUESTS);
     private final Map<String, HttpResource> pages = new LinkedHashMap<>();
@@ -76,6 +78,7 @@ public final class MonitoringServer implements AutoCloseable {
     private MonitoringServer(
             HttpListener listener, MetricsPage metrics, HealthChecks health, @Nullable ConsoleFiles console) {
         this.listener = listener;
+        this.metrics = metrics;
         this.console = console;
         var index =
                 HttpResource.Response.of(200, "text/plain; charset=utf-8", console == null ? INDEX : INDEX + API_INDEX);
@@ -159,7 +162,7 @@ public final class MonitoringServer implements AutoCloseable {
 
     /// Lets the console log in at an identity provider.
     public void serve(SingleSignOn login) {
-        listener.handle(SingleSignOnApi.PATH, new SingleSignOnApi(login));
+        listener.handle(SingleSignOnApi.PATH, new SingleSignOnApi(login, metrics.account()));
     }
 
     /// Serves the schema registry, too.
@@ -181,19 +184,26 @@ public final class MonitoringServer implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            if (!requestPermits.tryAcquire()) {
-                exchange.getResponseHeaders().set("Retry-After", "1");
-                var busy = HttpResource.Response.error(503, "too many concurrent requests; retry later");
-                send(exchange, busy);
+            // It costs nothing, and a node that fails this check is restarted.
+            if (exchange.getRequestURI().getRawPath().equals("/health/live")) {
+                send(exchange, respond(exchange));
                 return;
             }
-            try {
-                var response = respond(exchange);
-                send(exchange, response);
+            if (!requestPermits.tryAcquire()) {
+                send(exchange, busy());
+                return;
+            }
+            try (var memory = new WorkMemory(metrics.account())) {
+                long bytes = "/metrics".equals(exchange.getRequestURI().getPath()) ? metrics.expectedBytes() : 0;
+                send(exchange, memory.await(bytes) == WorkMemory.Result.RESERVED ? respond(exchange) : busy());
             } finally {
                 requestPermits.release();
             }
         }
+    }
+
+    private static HttpResource.Response busy() {
+        return HttpResource.Response.error(503, "too many concurrent requests; retry later");
     }
 
     private HttpResource.Response respond(HttpExchange exchange) {
@@ -238,6 +248,7 @@ public final class MonitoringServer implements AutoCloseable {
         headers.set("X-Content-Type-Options", "nosniff");
         response.headers().forEach(headers::set);
         if (response.status() == 401) headers.set("WWW-Authenticate", "Bearer");
+        if (response.status() == 503) headers.set("Retry-After", "1");
         if (response.status() == 304) {
             exchange.sendResponseHeaders(304, -1);
             return;

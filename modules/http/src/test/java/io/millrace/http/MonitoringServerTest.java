@@ -270,7 +270,8 @@ class MonitoringServerTest {
             responses.add(client.sendAsync(request("/health/ready").build(), BodyHandlers.ofString()));
         assertTrue(inside.await(30, TimeUnit.SECONDS));
 
-        var refused = get("/health/live");
+        assertEquals(200, get("/health/live").statusCode());
+        var refused = get("/metrics");
         assertEquals(503, refused.statusCode());
         assertEquals("1", header(refused, "Retry-After"));
 

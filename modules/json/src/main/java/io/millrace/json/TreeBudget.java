@@ -12,13 +12,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// Limits the heap for the [JsonValue]s that a thread builds and prints. The size of the input does not tell it: a
 /// byte of Avro becomes a character, or an object of 200 bytes. Belongs to that thread.
 public final class TreeBudget {
 
     /// Counts nothing, so any thread may use it.
-    public static final TreeBudget UNLIMITED = new TreeBudget(Long.MAX_VALUE);
+    public static final TreeBudget UNLIMITED = new TreeBudget(null);
 
     /// The record of a value, and its place in a list that grows.
     private static final int VALUE_BYTES = 20;
@@ -28,6 +30,9 @@ public final class TreeBudget {
     private static final int LIST_BYTES = 80;
     private static final int MAP_BYTES = 144;
     private static final int MEMBER_BYTES = 36;
+    private static final int SIZED_MAP_BYTES = 80;
+    private static final int SIZED_MEMBER_BYTES = 46;
+    private static final int LONG_DIGITS = 19;
     private static final int COMPACT_MAP_BYTES = 40;
     private static final int COMPACT_MEMBER_BYTES = 8;
 
@@ -42,16 +47,25 @@ public final class TreeBudget {
         private static final long serialVersionUID = 1;
     }
 
-    private long freeBytes;
+    /// Memory is asked for in steps of at least this size. The first step is taken without asking.
+    private static final int STEP_BYTES = 16 << 10;
 
-    private TreeBudget(long freeBytes) {
-        this.freeBytes = freeBytes;
+    /// Null without a limit.
+    private final @Nullable LongPredicate reserve;
+
+    private long usedBytes;
+    private long grantedBytes = STEP_BYTES;
+
+    private TreeBudget(@Nullable LongPredicate reserve) {
+        this.reserve = reserve;
     }
 
-    /// The result of `work`; empty if its values and texts take more than `maxBytes`.
-    public static <T> Optional<T> within(long maxBytes, Function<TreeBudget, Optional<T>> work) {
+    /// The result of `work`; empty if its values and texts do not get their memory.
+    ///
+    /// @param reserve is asked whether the work may take so many bytes in all
+    public static <T> Optional<T> within(LongPredicate reserve, Function<TreeBudget, Optional<T>> work) {
         try {
-            return work.apply(new TreeBudget(maxBytes));
+            return work.apply(new TreeBudget(reserve));
         } catch (ExceededException _) {
             return Optional.empty();
         }
@@ -81,7 +95,7 @@ public final class TreeBudget {
         try {
             return use.apply(UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString());
         } finally {
-            if (isLimited()) freeBytes += bytes;
+            if (isLimited()) usedBytes -= bytes;
         }
     }
 
@@ -90,25 +104,38 @@ public final class TreeBudget {
         return true;
     }
 
-    /// Ensures that a second tree of the same shape fits for a moment. That tree shares the strings.
+    /// Ensures that a second tree of the same shape fits for a moment. That tree shares the strings, has maps of
+    /// the right size, and has a `long` for a small number.
     public void checkCopy(JsonValue value) {
-        if (isLimited()) new TreeBudget(freeBytes).countCopy(value);
+        if (!isLimited()) return;
+        long before = usedBytes;
+        countCopy(value);
+        usedBytes = before;
     }
 
     private void countCopy(JsonValue value) {
         if (value instanceof JsonObject(var members)) members.forEach((_, member) -> countCopy(member));
         if (value instanceof JsonArray(var items)) items.forEach(this::countCopy);
-        count(VALUE_BYTES + (value instanceof JsonString ? 0 : contentBytes(value)));
+        long contentBytes = switch (value) {
+            case JsonObject(var members) -> SIZED_MAP_BYTES + (long) SIZED_MEMBER_BYTES * members.size();
+            case JsonArray _ -> LIST_BYTES;
+            case JsonNumber(var number) ->
+                number.precision() - number.scale() < LONG_DIGITS ? Long.BYTES : NUMBER_BYTES;
+            case JsonString _, JsonBoolean _, JsonNull _ -> 0;
+        };
+        count(VALUE_BYTES + contentBytes);
     }
 
     void count(long bytes) {
-        if (!isLimited()) return;
-        freeBytes -= bytes;
-        if (freeBytes < 0) throw new ExceededException();
+        if (reserve == null) return;
+        usedBytes += bytes;
+        if (usedBytes <= grantedBytes) return;
+        grantedBytes = usedBytes + Math.max(STEP_BYTES, usedBytes >> 8);
+        if (!reserve.test(grantedBytes)) throw new ExceededException();
     }
 
     private boolean isLimited() {
-        return freeBytes != Long.MAX_VALUE;
+        return reserve != null;
     }
 
     private static long contentBytes(JsonValue value) {

@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// How a key or a value is shown and searched, by the command line, the REST API and the console alike. Numbers are
@@ -51,23 +52,28 @@ public enum Decoding {
             @Nullable ByteBuffer header,
             Function<SchemaId, SchemaAnswer> schemas,
             Consumer<String> onMismatch) {
-        return decode(data, header, schemas, onMismatch, Long.MAX_VALUE);
+        return decode(data, header, schemas, onMismatch, _ -> true);
     }
 
-    /// The same, but also empty if the data and its decoding would take more heap than `maxBytes`.
+    /// The same, but also empty if the decoding does not get its memory.
+    ///
+    /// @param reserve is asked whether the data and its decoding may take so many bytes in all
     public Optional<String> decode(
             ByteBuffer data,
             @Nullable ByteBuffer header,
             Function<SchemaId, SchemaAnswer> schemas,
             Consumer<String> onMismatch,
-            long maxBytes) {
-        if (COPIES_FOR_TEXT * data.remaining() > maxBytes) return Optional.empty();
-        long maxTreeBytes = maxBytes - COPIES_BESIDE_TREE * data.remaining();
+            LongPredicate reserve) {
+        if (!needsRegistry() && !reserve.test(COPIES_FOR_TEXT * data.remaining())) return Optional.empty();
         return switch (this) {
             case SCHEMA, LOSSLESS ->
                 FramedPayload.read(header, data).flatMap(framed -> {
                     var answer = schemas.apply(framed.id());
-                    return TreeBudget.within(maxTreeBytes, budget -> bySchema(framed, answer, onMismatch, budget));
+                    if (!(answer instanceof SchemaAnswer.Found) || !reserve.test(COPIES_FOR_TEXT * data.remaining()))
+                        return Optional.empty();
+                    return TreeBudget.within(
+                            treeBytes -> reserve.test(COPIES_BESIDE_TREE * data.remaining() + treeBytes),
+                            budget -> bySchema(framed, answer, onMismatch, budget));
                 });
             case TEXT -> Optional.of(UTF_8.decode(data.slice()).toString());
             case HEX -> Optional.of(hex(data));

@@ -104,21 +104,24 @@ class SchemaMemoryTest {
         var schema = assertInstanceOf(
                         Parsed.class, RecentSchemas.parseNow(type, new SchemaSource(text, Map.of(), true)))
                 .schema();
-        var value = JsonValues.parse(whole.replace("@", repeat(part, 200, ",")));
+        var value = JsonValues.parse(whole.replace("@", repeat(part, 5_000, ",")));
         var encoded = ((EncodedRecord.Encoded) schema.encode(value)).data();
         var payload = new byte[encoded.remaining()];
         encoded.get(payload);
-        var decoded = TreeBudget.within(1 << 30, budget -> Optional.of(schema.decode(null, payload, budget)))
+        var decoded = TreeBudget.within(
+                        used -> used <= 1 << 30, budget -> Optional.of(schema.decode(null, payload, budget)))
                 .orElseThrow();
         long bytes = HeapSize.of(decoded);
         assertEquals(schema.decode(payload).toString(), decoded.toString());
 
-        assertTrue(TreeBudget.within(bytes * 9 / 10, budget -> Optional.of(schema.decode(null, payload, budget)))
+        assertTrue(TreeBudget.within(
+                        used -> used <= bytes * 9 / 10, budget -> Optional.of(schema.decode(null, payload, budget)))
                 .isEmpty());
         // the validator of JSON has a tree of its own, which is not compact
         long maxBytes = HeapSize.of(schema.decode(payload)) * 5 / 2;
-        assertTrue(TreeBudget.within(maxBytes, budget -> Optional.of(schema.decode(null, payload, budget)))
-                .isPresent());
+        assertTrue(
+                TreeBudget.within(used -> used <= maxBytes, budget -> Optional.of(schema.decode(null, payload, budget)))
+                        .isPresent());
     }
 
     @ParameterizedTest

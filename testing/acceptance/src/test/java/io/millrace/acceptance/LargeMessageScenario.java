@@ -1,10 +1,15 @@
 package io.millrace.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -13,9 +18,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -179,6 +189,74 @@ class LargeMessageScenario {
     void aLargeTextThatIsNotAsciiComesWithoutItsDecoding() throws Exception {
         var name = write(List.of(prefixOfAnyJson() + '"' + "xxxxxxx€".repeat(3 * MB) + '"'), List.of());
         assertEquals(30, responseMb(request("topics/" + name + "/messages?decode=true")));
+    }
+
+    @Test
+    void aRecordWhoseTreeExceedsTheHeapIsRefusedByValidation() throws Exception {
+        var name = TestTopics.create(node, "checked", 1, Map.of("schema.validation", "full"));
+        var prefix = prefixOfAnyJson();
+        try (var producer = producer(Map.of("linger.ms", 0))) {
+            var huge = producer.send(new ProducerRecord<>(name, prefix + "[" + "{},".repeat(2_500_000) + "1]"));
+            var refusal = assertThrows(ExecutionException.class, huge::get);
+            assertTrue(String.valueOf(refusal.getMessage()).contains("too large to be checked"), refusal::toString);
+
+            var large = producer.send(new ProducerRecord<>(name, prefix + "[" + "{},".repeat(300_000) + "1]"));
+            assertEquals(0, large.get().offset());
+        }
+    }
+
+    @Test
+    void theLargestBodyIsWrittenUnlessItHasMillionsOfMessages() throws Exception {
+        var messages = "topics/" + TestTopics.create(node, "posted", 8) + "/messages";
+        var usual = new StringBuilder();
+        for (int i = 0; usual.length() < 33 * MB; i++)
+            usual.append("{\"partition\":").append(i % 8).append(",\"value\":\"" + "v".repeat(200) + "\"}\n");
+
+        var refusal = api.expect(413, "POST", messages, "{\"value\":1}\n".repeat(2_500_000));
+        assertEquals(
+                "send less at once, or give the node a larger heap",
+                refusal.at("/next").asText());
+        assertEquals(
+                usual.toString().lines().count(),
+                api.expect(201, "POST", messages, usual.toString()).size());
+    }
+
+    /// About 1,800 requests may wait with this heap.
+    @Test
+    void moreLongPollsThanTheLimitWaitOrAreRefusedWithAStatus() throws Exception {
+        var name = TestTopics.create(node, "quiet", 1);
+        var poll = "GET /api/v1/topics/%s/messages?offset=0&timeout=120000 HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
+        var clients = new ArrayList<Socket>();
+        try {
+            for (int i = 0; i < 2_400; i++) {
+                clients.add(new Socket(
+                        InetAddress.getLoopbackAddress(), node.httpUri("/").getPort()));
+                clients.getLast().getOutputStream().write(poll.formatted(name).getBytes(StandardCharsets.UTF_8));
+            }
+            try (var probe = HttpClient.newHttpClient()) {
+                var live = HttpRequest.newBuilder(node.httpUri("/health/live")).build();
+                assertEquals(200, probe.send(live, BodyHandlers.discarding()).statusCode());
+            }
+            Await.until(
+                    "a write",
+                    () -> api.send("POST", "topics/" + name + "/messages", "{\"value\":1}")
+                                    .status()
+                            == 201);
+
+            var statuses = new TreeSet<String>();
+            for (var client : clients) {
+                client.setSoTimeout(60_000);
+                var head = new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8))
+                        .lines()
+                        .takeWhile(line -> !line.isEmpty())
+                        .filter(line -> line.startsWith("HTTP/")
+                                || line.toLowerCase(Locale.ROOT).startsWith("retry-after"));
+                statuses.add(head.collect(Collectors.joining(", ")).toLowerCase(Locale.ROOT));
+            }
+            assertEquals(Set.of("http/1.1 200 ok", "http/1.1 503 service unavailable, retry-after: 1"), statuses);
+        } finally {
+            for (var client : clients) client.close();
+        }
     }
 
     private String prefixOfAnyJson() throws Exception {

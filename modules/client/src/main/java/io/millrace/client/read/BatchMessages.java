@@ -59,7 +59,7 @@ public final class BatchMessages implements AutoCloseable {
             bufferBytes = RecordCursor.bufferBytes(batch);
             isSkipped = !budget.allows(bufferBytes);
             if (isSkipped) return tooLarge(first, batch.nextOffset(), bufferBytes);
-            if (!tryUse(budget, budget.usedBytes() + bufferBytes, isPageEmpty)) return pageFull(first, 0);
+            if (!tryUse(budget, budget.usedBytes() + bufferBytes, 0, isPageEmpty)) return pageFull(first, 0);
             records = new RecordCursor(batch);
             cursor = records;
         }
@@ -74,25 +74,25 @@ public final class BatchMessages implements AutoCloseable {
     private Next read(RecordCursor records, ReadBudget budget, boolean isPageEmpty) {
         long offset = records.offset();
         long before = budget.usedBytes();
-        long decodingBytes = Math.max(0, budget.decodingBytes(records.sizeBytes()) - bufferBytes);
-        long bytes = Math.max(decodingBytes, MessageCost.atLeast(records.sizeBytes(), budget.largeCopies()));
+        long decodingBytes = budget.decodingBytes(records.sizeBytes());
+        long bytes = MessageCost.atLeast(records.sizeBytes(), budget.largeCopies());
         if (budget.allows(bufferBytes + bytes)) {
-            if (!tryUse(budget, before + bytes, isPageEmpty)) return pageFull(offset, bytes);
-            bytes = Math.max(
-                    decodingBytes,
-                    records.applyToContent(content -> MessageCost.ofRecord(content, budget.largeCopies())));
+            if (!tryUse(budget, before + bytes, decodingBytes, isPageEmpty))
+                return pageFull(offset, Math.max(bytes, decodingBytes));
+            bytes = records.applyToContent(content -> MessageCost.ofRecord(content, budget.largeCopies()));
         }
         isAtRecord = false;
         if (!budget.allows(bufferBytes + bytes)) {
-            var _ = budget.tryUse(before);
+            var _ = budget.tryUse(before, 0);
             return tooLarge(offset, offset + 1, records.sizeBytes());
         }
-        if (!tryUse(budget, before + bytes, isPageEmpty)) return pageFull(offset, bytes);
+        if (!tryUse(budget, before + bytes, decodingBytes, isPageEmpty))
+            return pageFull(offset, Math.max(bytes, decodingBytes));
         return new Next.Message(StoredMessage.of(partition, records.record()));
     }
 
-    private static boolean tryUse(ReadBudget budget, long bytes, boolean isPageEmpty) {
-        return (isPageEmpty || bytes <= MAX_PAGE_BYTES) && budget.tryUse(bytes);
+    private static boolean tryUse(ReadBudget budget, long bytes, long decodingBytes, boolean isPageEmpty) {
+        return (isPageEmpty || Math.max(bytes, decodingBytes) <= MAX_PAGE_BYTES) && budget.tryUse(bytes, decodingBytes);
     }
 
     private Next pageFull(long offset, long bytes) {

@@ -124,11 +124,12 @@ public final class MessageCounter {
                     count != null && !count.isComplete();
                     count = counts.get(partition)) {
                 if (bytes >= STEP_BYTES || System.nanoTime() - deadlineNs >= 0) return !counts.equals(before);
-                TopicReader.FETCHES.acquire();
+                var budget = ReadBudget.current();
+                budget.beginFetch();
                 try {
                     bytes += countNext(partition, count, visitor);
                 } finally {
-                    TopicReader.FETCHES.release();
+                    budget.endFetch();
                 }
                 // the leader is loading the records from its object store, or the client is over its quota
                 if (count.equals(counts.get(partition))) Thread.sleep(MessageSource.RETRY);

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -56,13 +55,13 @@ public final class NewRecords {
     private record PartitionId(String topic, int partition) {}
 
     private final NodeFetches fetches;
-    private final Semaphore waitPermits;
+    private final WaitPermits waitPermits;
 
     /// The waiting requests by leader and partition. Guarded by `this`. A leader with an entry has a thread.
     private final Map<Integer, Map<PartitionId, Set<Waiter>>> waiters = new TreeMap<>();
 
     /// @param waitPermits one for each request that may wait; further requests are refused
-    public NewRecords(NodeFetches fetches, Semaphore waitPermits) {
+    public NewRecords(NodeFetches fetches, WaitPermits waitPermits) {
         this.fetches = fetches;
         this.waitPermits = waitPermits;
     }

@@ -4,26 +4,26 @@ import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.Failure.MessageTooLarge;
 import io.millrace.model.metrics.MemoryAccount;
-import java.time.Duration;
+import io.millrace.model.metrics.WorkMemory;
+import io.millrace.model.metrics.WorkMemory.Result;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// The heap that one HTTP request has reserved for the page of messages that it is turning into its response. A small
 /// batch can decompress to more than the heap, so [BatchMessages] reserves memory before it reads a record.
 ///
 /// A request binds its budget to [#OF_REQUEST], since it reads through many layers that need not know of it. The
 /// command line has no budget. Belongs to the thread of its request.
-public final class ReadBudget {
+public final class ReadBudget implements AutoCloseable {
 
     public static final ScopedValue<ReadBudget> OF_REQUEST = ScopedValue.newInstance();
 
-    /// Larger messages are decoded one at a time, since their trees take many times their size.
-    public static final long MAX_DECODED_TOGETHER_BYTES =
-            Math.max(2 << 20, Runtime.getRuntime().maxMemory() / 128);
+    /// Larger messages have a page of their own if they are decoded, since their trees take many times their size.
+    private static final long MAX_DECODED_TOGETHER_BYTES = 2 << 20;
+
+    /// So many times its size is reserved before such a message is read, so that its reader waits without memory.
+    private static final int DECODING_COPIES = 16;
 
     /// What a request does with the bytes of a large message.
     public enum Use {
@@ -41,57 +41,39 @@ public final class ReadBudget {
         }
     }
 
-    /// A page up to this size needs no reservation, so large messages do not hold up the readers of small messages.
-    static final long UNRESERVED_BYTES = 2 << 20;
+    /// For the response to a fetch, which has at least one whole batch.
+    private static final long FETCH_BYTES = 8 << 20;
 
-    /// For how long the first message of a page waits for memory; then its request is refused.
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /// The memory of a page is reserved in these steps.
+    private static final long STEP_BYTES = 32 << 10;
+
+    /// A page can have a quarter of the heap, and this much more. That does not depend on the state of the node,
+    /// since readers may skip a message that is too large.
+    private static final long EXTRA_PAGE_BYTES = 2 << 20;
 
     /// Further messages that are skipped are not listed.
     private static final int MAX_LISTED = 100;
 
-    /// The memory that all requests of a node share. Any thread may use it.
-    public static final class Pool {
-
-        /// This part of the pool is available even if partitions and the state of clients fill the heap.
-        private static final int GUARANTEED_DIVISOR = 8;
-
-        private final MemoryAccount heap;
-        private final Semaphore freeKib;
-        private final long maxBytes;
-
-        public Pool(long maxBytes, MemoryAccount heap) {
-            int kib = (int) Math.min(Integer.MAX_VALUE, maxBytes >> 10);
-            this.heap = heap;
-            this.freeKib = new Semaphore(kib, true);
-            this.maxBytes = (long) kib << 10;
-        }
-
-        /// Gives back what was just reserved, and returns false, if the heap does not have all that is reserved.
-        private boolean confirm(int kib) {
-            long reservedBytes = maxBytes - ((long) freeKib.availablePermits() << 10);
-            if (reservedBytes <= maxBytes / GUARANTEED_DIVISOR || !heap.isFullWith(reservedBytes)) return true;
-            freeKib.release(kib);
-            return false;
-        }
-
-        public ReadBudget newBudget() {
-            return new ReadBudget(this);
-        }
-    }
-
-    /// Null without a limit.
-    private final @Nullable Pool pool;
+    private final MemoryAccount account;
+    private final WorkMemory memory;
 
     private final Set<MessageTooLarge> skipped = new LinkedHashSet<>();
     private Use use = Use.REWRITE;
     private boolean decodes;
     private boolean skipsTooLarge;
-    private long usedBytes;
-    private int reservedKib;
 
-    private ReadBudget(@Nullable Pool pool) {
-        this.pool = pool;
+    /// For the page, and the texts that were decoded from it.
+    private long usedBytes;
+
+    /// For messages of earlier pages.
+    private long keptBytes;
+
+    /// What stays reserved until the page is released, even if less is in use.
+    private long awaitedBytes;
+
+    public ReadBudget(MemoryAccount account) {
+        this.account = account;
+        this.memory = new WorkMemory(account);
     }
 
     /// The budget of the request on this thread; without a request, a budget without a limit.
@@ -100,7 +82,7 @@ public final class ReadBudget {
     }
 
     public static ReadBudget unlimited() {
-        return new ReadBudget(null);
+        return new ReadBudget(MemoryAccount.UNLIMITED);
     }
 
     /// Lets a request that needs fewer copies than [Use#REWRITE] read larger messages.
@@ -117,9 +99,11 @@ public final class ReadBudget {
         return use.copies;
     }
 
-    /// The least to reserve for a message of this size. Only one request can have most of the pool.
+    /// The least to reserve for a message of this size.
     long decodingBytes(long messageBytes) {
-        return pool != null && decodes && messageBytes > MAX_DECODED_TOGETHER_BYTES ? pool.maxBytes / 4 * 3 : 0;
+        return decodes && messageBytes > Math.max(MAX_DECODED_TOGETHER_BYTES, account.heapBytes() / 128)
+                ? Math.min(DECODING_COPIES * messageBytes, account.maxReservationBytes())
+                : 0;
     }
 
     /// What this request must reserve to respond with a message that it has collected.
@@ -129,42 +113,76 @@ public final class ReadBudget {
 
     /// Whether a page can ever take so much.
     boolean allows(long bytes) {
-        return pool == null || bytes <= pool.maxBytes + UNRESERVED_BYTES;
+        return account.heapBytes() == 0 || bytes <= account.heapBytes() / 4 + EXTRA_PAGE_BYTES;
     }
 
     long usedBytes() {
         return usedBytes;
     }
 
-    /// Lets the page take `bytes` in all, unless other requests have that memory or wait for it. Never waits.
-    boolean tryUse(long bytes) {
-        int missingKib = kibFor(bytes) - reservedKib;
-        if (pool != null && missingKib > 0) {
-            if (pool.freeKib.hasQueuedThreads() || !pool.freeKib.tryAcquire(missingKib)) return false;
-            if (!pool.confirm(missingKib)) return false;
-            reservedKib += missingKib;
-        }
+    /// Lets the page take `bytes` in all, unless other requests have that memory. Never waits.
+    ///
+    /// @param decodingBytes the least to reserve
+    boolean tryUse(long bytes, long decodingBytes) {
+        long totalBytes = Math.ceilDiv(keptBytes + bytes, STEP_BYTES) * STEP_BYTES;
+        if (memory.tryReserve(Math.max(totalBytes, decodingBytes)) != Result.RESERVED) return false;
         usedBytes = bytes;
+        awaitedBytes = Math.max(awaitedBytes, decodingBytes);
         return true;
     }
 
     /// Gives up the page, and waits until the next page can take `bytes`. The caller must keep no large objects
-    /// meanwhile. A request that waits has no reservation, so requests cannot block each other.
+    /// meanwhile, apart from those that it has [announced][#keep].
     ///
-    /// @param bytes more than the pool has count as all of it
+    /// @param bytes more than the largest reservation count as that
     /// @throws ClientException if other requests keep the memory
-    public void await(long bytes) throws ClientException, InterruptedException {
-        int kib = kibFor(bytes);
+    public void await(long bytes) throws ClientException {
         usedBytes = 0;
-        if (pool == null || kib <= reservedKib) return;
-        release();
-        if (!pool.freeKib.tryAcquire(kib, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS) || !pool.confirm(kib))
-            throw new ClientException(new Failure.NoMemory());
-        reservedKib = kib;
+        long totalBytes = Math.min(keptBytes + bytes + STEP_BYTES, account.maxReservationBytes());
+        if (memory.tryReserve(totalBytes) != Result.RESERVED) {
+            release();
+            require(memory.await(totalBytes));
+        }
+        awaitedBytes = totalBytes;
     }
 
-    private int kibFor(long bytes) {
-        return pool == null ? 0 : (int) Math.ceilDiv(Math.clamp(bytes - UNRESERVED_BYTES, 0, pool.maxBytes), 1024);
+    /// Waits until there is memory for the response to a fetch. Call [#endFetch] when that response is garbage.
+    void beginFetch() throws ClientException {
+        require(memory.await(keptBytes + usedBytes + Math.min(FETCH_BYTES, account.maxReservationBytes() / 4)));
+    }
+
+    void endFetch() {
+        memory.shrinkTo(Math.max(awaitedBytes, keptBytes + usedBytes));
+    }
+
+    private static void require(Result result) throws ClientException {
+        if (result != Result.RESERVED) throw new ClientException(new Failure.NoMemory());
+    }
+
+    /// Reserves `bytes` beside the page, until [#endDecoding].
+    public Result reserveForDecoding(long bytes) {
+        return memory.reserve(keptBytes + usedBytes + bytes);
+    }
+
+    /// @param textBytes what the result of the decoding adds to the page
+    public void endDecoding(long textBytes) {
+        usedBytes += textBytes;
+        memory.resize(Math.max(awaitedBytes, keptBytes + usedBytes));
+    }
+
+    /// Announces that the request keeps so many bytes of its earlier pages.
+    public void keep(long bytes) {
+        keptBytes = bytes;
+    }
+
+    /// Whether the request has a page, or a part of an earlier page.
+    public boolean hasMessages() {
+        return keptBytes + usedBytes + awaitedBytes > 0;
+    }
+
+    /// Further memory from the same account, which the caller releases.
+    public WorkMemory newMemory() {
+        return new WorkMemory(account);
     }
 
     /// Lets the readers of this request go on after messages that are too large, instead of refusing the request.
@@ -187,14 +205,21 @@ public final class ReadBudget {
 
     /// Frees the memory of the page. The next page may follow.
     public void release() {
-        releaseAllBut(0);
+        usedBytes = 0;
+        awaitedBytes = 0;
+        memory.resize(keptBytes);
     }
 
-    /// The same, except for memory that stays in use.
-    public void releaseAllBut(long keptBytes) {
-        int keptKib = Math.min(reservedKib, kibFor(keptBytes));
-        if (pool != null && reservedKib > keptKib) pool.freeKib.release(reservedKib - keptKib);
-        reservedKib = keptKib;
-        usedBytes = keptBytes;
+    /// Frees all memory, except for `bytes` that stay in use.
+    public void releaseAllBut(long bytes) {
+        keptBytes = 0;
+        awaitedBytes = 0;
+        usedBytes = bytes;
+        memory.resize(bytes);
+    }
+
+    @Override
+    public void close() {
+        releaseAllBut(0);
     }
 }

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -49,11 +48,6 @@ public final class TopicReader {
     private static final int MAX_ATTEMPTS = 5;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-    /// The fetches of all readers at the same time: their responses take at most an eighth of the heap. Otherwise
-    /// one large message could exhaust it, when thousands of readers wait for it.
-    static final Semaphore FETCHES =
-            new Semaphore(Math.clamp(Runtime.getRuntime().maxMemory() / 8 / MAX_FETCH_BYTES, 1, 1_000));
 
     private final String topic;
 
@@ -131,8 +125,10 @@ public final class TopicReader {
         budget.release(); // the caller is done with the previous page
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             var messages = readPage(kafka, max, budget);
-            if (!messages.isEmpty() || !isPageFull) return messages;
-            // without the permit of a fetch, and without its response
+            if (!messages.isEmpty()) return messages;
+            budget.release(); // the caller may now wait for long
+            if (!isPageFull) return messages;
+            // without the response to the fetch
             budget.await(neededBytes);
         }
         throw new ClientException(new Failure.NoMemory());
@@ -140,7 +136,7 @@ public final class TopicReader {
 
     private List<StoredMessage> readPage(RequestSender kafka, int max, ReadBudget budget)
             throws IOException, InterruptedException {
-        FETCHES.acquire();
+        budget.beginFetch();
         var before = positions();
         try {
             return fetchAll(kafka, max, budget);
@@ -148,7 +144,7 @@ public final class TopicReader {
             positions.putAll(before); // the caller does not get what was read before the failure
             throw e;
         } finally {
-            FETCHES.release();
+            budget.endFetch();
         }
     }
 

@@ -1,7 +1,9 @@
 package io.millrace.client.share;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.read.ReadBudget;
+import io.millrace.model.metrics.WorkMemory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -21,11 +23,11 @@ public final class LeasedMessages implements AutoCloseable {
     /// A page ends with the message that reaches this size.
     private static final int PAGE_BYTES = 256 << 10;
 
-    /// A page is in memory as messages, as text and as JSON.
-    private static final int COPIES_OF_PAGE = 3;
-
     private final LeaseRequests requests;
-    private final ReceiveMemory memory;
+
+    /// For the batches. Their pages are in the [ReadBudget].
+    private final WorkMemory memory = ReadBudget.current().newMemory();
+
     private final Uuid lease = Uuid.randomUuid();
     private final List<AcquiredBatches> partitions = new ArrayList<>();
 
@@ -37,13 +39,11 @@ public final class LeasedMessages implements AutoCloseable {
 
     private int count;
     private long batchBytes;
-    private long reservedBytes;
     private int lockMs;
     private boolean isDelivered;
 
-    LeasedMessages(LeaseRequests requests, ReceiveMemory memory) {
+    LeasedMessages(LeaseRequests requests) {
         this.requests = requests;
-        this.memory = memory;
     }
 
     /// Whether there is another page.
@@ -65,7 +65,7 @@ public final class LeasedMessages implements AutoCloseable {
             page.add(leased);
             pageBytes += leased.message().sizeBytes();
         }
-        resize(batchBytes + COPIES_OF_PAGE * pageBytes);
+        memory.shrinkTo(batchBytes);
         return page;
     }
 
@@ -104,7 +104,7 @@ public final class LeasedMessages implements AutoCloseable {
             tooLarge.addAll(partition.tooLarge());
         }
         partitions.clear();
-        resize(0);
+        memory.close();
         lost.removeAll(gaps);
         lost.removeAll(tooLarge);
         acknowledge(gaps, new Acknowledgement.Gap());
@@ -131,9 +131,8 @@ public final class LeasedMessages implements AutoCloseable {
     }
 
     /// Waits until there is memory for fetches of this size.
-    void reserve(int bytes) throws ClientException, InterruptedException {
-        memory.reserve(bytes);
-        reservedBytes += bytes;
+    void reserve(int bytes) throws ClientException {
+        if (memory.await(bytes) != WorkMemory.Result.RESERVED) throw new ClientException(new Failure.NoMemory());
     }
 
     void add(AcquiredBatches partition, int lockedForMs) {
@@ -141,7 +140,7 @@ public final class LeasedMessages implements AutoCloseable {
         partitions.add(partition);
         count += partition.count();
         batchBytes += partition.sizeBytes();
-        if (batchBytes > reservedBytes) resize(batchBytes);
+        memory.growTo(batchBytes);
     }
 
     /// The number of locked offsets.
@@ -151,10 +150,5 @@ public final class LeasedMessages implements AutoCloseable {
 
     long batchBytes() {
         return batchBytes;
-    }
-
-    private void resize(long usedBytes) {
-        memory.resize(reservedBytes, usedBytes);
-        reservedBytes = usedBytes;
     }
 }

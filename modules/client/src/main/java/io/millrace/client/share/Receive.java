@@ -2,13 +2,13 @@ package io.millrace.client.share;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
+import io.millrace.client.read.WaitPermits;
 import io.millrace.client.read.Wakeup;
 import io.millrace.metadata.image.Topic;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +32,7 @@ final class Receive {
     private final LeaseRequests requests;
     private final ReceiveOptions options;
     private final ShareMembers.Entry entry;
-    private final ReceiveMemory memory;
-    private final Semaphore waitPermits;
+    private final WaitPermits waitPermits;
     private final Wakeup wakeup = new Wakeup();
 
     /// Completes when the worker has gone; null until the request waits.
@@ -45,16 +44,10 @@ final class Receive {
     /// Why the last fetch could read no partition; `NONE` if it could.
     private Errors outage = Errors.NONE;
 
-    Receive(
-            LeaseRequests requests,
-            ReceiveOptions options,
-            ShareMembers.Entry entry,
-            ReceiveMemory memory,
-            Semaphore waitPermits) {
+    Receive(LeaseRequests requests, ReceiveOptions options, ShareMembers.Entry entry, WaitPermits waitPermits) {
         this.requests = requests;
         this.options = options;
         this.entry = entry;
-        this.memory = memory;
         this.waitPermits = waitPermits;
     }
 
@@ -77,7 +70,7 @@ final class Receive {
             boolean isCalled = untilNs - nowNs > 0 && await(untilNs, watchWorker);
             if (hasWorkerGone() || (!isCalled && outage == Errors.NONE)) {
                 if (waiter != null) waiter.onFetched(true);
-                return new LeasedMessages(requests, memory);
+                return new LeasedMessages(requests);
             }
         }
     }
@@ -99,7 +92,7 @@ final class Receive {
     private @Nullable LeasedMessages fetchPastGaps() throws IOException, InterruptedException {
         for (int round = 0; round < MAX_ROUNDS; round++) {
             var fetch = new LeaseFetch(requests, entry.member(), options, assignedTopics());
-            var messages = new LeasedMessages(requests, memory);
+            var messages = new LeasedMessages(requests);
             boolean hasMessages = false;
             try {
                 fetch.run(messages);

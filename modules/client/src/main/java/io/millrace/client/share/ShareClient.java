@@ -4,6 +4,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.Subject;
+import io.millrace.client.read.WaitPermits;
 import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.ClusterLevel;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -36,21 +36,16 @@ public final class ShareClient implements AutoCloseable {
     private static final Duration FETCH_TIMEOUT = Duration.ofMillis(100);
 
     private final ShareMembers members;
-    private final ReceiveMemory memory;
-    private final Semaphore waitPermits;
+    private final WaitPermits waitPermits;
 
-    /// Messages take at most about an eighth of the heap.
-    ///
     /// @param waitPermits one for each request that may wait; further requests are refused
     /// @param heap        limits the members
-    public ShareClient(Semaphore waitPermits, MemoryAccount heap) {
-        this(waitPermits, MAX_IDLE, FETCH_TIMEOUT, Runtime.getRuntime().maxMemory() / 8, heap);
+    public ShareClient(WaitPermits waitPermits, MemoryAccount heap) {
+        this(waitPermits, MAX_IDLE, FETCH_TIMEOUT, heap);
     }
 
-    ShareClient(
-            Semaphore waitPermits, Duration maxIdle, Duration fetchTimeout, long maxMemoryBytes, MemoryAccount heap) {
+    ShareClient(WaitPermits waitPermits, Duration maxIdle, Duration fetchTimeout, MemoryAccount heap) {
         this.members = new ShareMembers(maxIdle, fetchTimeout, heap);
-        this.memory = new ReceiveMemory(maxMemoryBytes);
         this.waitPermits = waitPermits;
     }
 
@@ -70,7 +65,7 @@ public final class ShareClient implements AutoCloseable {
                 entry.member().awaitAssignment(kafka, topics);
                 requireRights(requests, topics);
             }
-            return new Receive(requests, options, entry, memory, waitPermits).run(watchWorker);
+            return new Receive(requests, options, entry, waitPermits).run(watchWorker);
         }
     }
 

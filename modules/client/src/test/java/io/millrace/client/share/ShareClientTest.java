@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
+import io.millrace.client.read.WaitPermits;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
@@ -25,9 +26,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
@@ -40,9 +38,9 @@ class ShareClientTest {
     private static final Duration LONG = Duration.ofMinutes(5);
 
     private final LeadersInMemory leaders = new LeadersInMemory();
-    private final Semaphore waitPermits = new Semaphore(10);
+    private final WaitPermits waitPermits = new WaitPermits(10);
     private final ShareClient client =
-            new ShareClient(waitPermits, Duration.ofMillis(100), LONG, 64 << 20, MemoryAccount.UNLIMITED);
+            new ShareClient(waitPermits, Duration.ofMillis(100), LONG, MemoryAccount.UNLIMITED);
     private final CompletableFuture<Void> departure = new CompletableFuture<>();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -68,9 +66,9 @@ class ShareClientTest {
 
     /// Returns when the request waits.
     private Future<List<Receipt>> startWaiting() throws InterruptedException {
-        int permits = waitPermits.availablePermits();
+        int waiting = waitPermits.waiting();
         var result = threads.submit(() -> receive(1, LONG));
-        await(() -> waitPermits.availablePermits() < permits);
+        await(() -> waitPermits.waiting() > waiting);
         return result;
     }
 
@@ -139,12 +137,12 @@ class ShareClientTest {
         var waiting = startWaiting();
         departure.complete(null);
         assertEquals(List.of(), waiting.get());
-        assertEquals(10, waitPermits.availablePermits());
+        assertEquals(0, waitPermits.waiting());
     }
 
     @Test
     void tooManyWaitingWorkersAreRefused() {
-        waitPermits.drainPermits();
+        for (int i = 0; i < 10; i++) assertTrue(waitPermits.tryAcquire());
         assertEquals(
                 new Failure.TooManyWaiting(),
                 assertThrows(ClientException.class, () -> receive(1, LONG)).failure());
@@ -158,20 +156,6 @@ class ShareClientTest {
             assertEquals(0, leaders.available(0));
         }
         assertEquals(10, leaders.available(0));
-    }
-
-    @Test
-    void aFetchWaitsUntilOtherResponsesHaveFreedMemory() throws Exception {
-        var memory = new ReceiveMemory(100);
-        memory.reserve(10);
-        memory.resize(10, 500);
-        var next = threads.submit(() -> {
-            memory.reserve(10);
-            return true;
-        });
-        assertThrows(TimeoutException.class, () -> next.get(50, TimeUnit.MILLISECONDS));
-        memory.resize(500, 0);
-        assertTrue(next.get());
     }
 
     @Test
@@ -205,7 +189,7 @@ class ShareClientTest {
     @Test
     void aWorkerAboveItsQuotaPauses() throws Exception {
         leaders.append(2, 2);
-        try (var patient = new ShareClient(waitPermits, LONG, LONG, 64 << 20, MemoryAccount.UNLIMITED)) {
+        try (var patient = new ShareClient(waitPermits, LONG, LONG, MemoryAccount.UNLIMITED)) {
             var options = new ReceiveOptions("workers", Set.of("jobs"), 1, LONG, LeaseField.OF_GROUP);
             for (int throttleMs : new int[] {50, 3_600_000}) {
                 leaders.throttleMs = throttleMs;

@@ -10,6 +10,7 @@ import io.millrace.client.group.MemberKey;
 import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.NodeFetches;
 import io.millrace.client.read.ReadBudget;
+import io.millrace.client.read.WaitPermits;
 import io.millrace.client.share.ShareClient;
 import io.millrace.http.rest.cluster.ActivityRoutes;
 import io.millrace.http.rest.cluster.BackupRoutes;
@@ -43,6 +44,7 @@ import io.millrace.http.rest.metrics.FlowRoutes;
 import io.millrace.http.rest.metrics.MetricsRoutes;
 import io.millrace.http.rest.metrics.MetricsSources;
 import io.millrace.http.rest.queue.QueueRoutes;
+import io.millrace.http.rest.route.BodyMemory;
 import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.ListPage;
 import io.millrace.http.rest.route.Problem;
@@ -63,6 +65,7 @@ import io.millrace.http.rest.share.ReceiveRoute;
 import io.millrace.http.rest.topic.TopicChangeRoutes;
 import io.millrace.http.rest.topic.TopicRoutes;
 import io.millrace.http.server.ClientWatch;
+import io.millrace.model.metrics.MemoryAccount;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -81,18 +84,20 @@ public final class RestApi implements HttpHandler, AutoCloseable {
 
     private static final int MAX_BODY_BYTES = 32 << 20;
 
-    /// The bodies of all requests together, in KiB: an eighth of the heap.
-    private static final int BODY_PERMITS =
-            (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 8 / 1024);
+    /// So many requests may be processed beside those that wait, even if the state of the node is at its limit.
+    private static final int MIN_RUNNING = 128;
+
+    /// Such a response is sent even if there is no memory for it. Every refusal is that small.
+    private static final int MAX_SMALL_RESPONSE_BYTES = 4 << 10;
 
     private final KafkaSessions sessions;
     private final GroupMembers members;
     private final ShareClient shares;
     private final MetricsRoutes metrics;
     private final RouteTable routes = new RouteTable();
-    private final Semaphore bodyPermits = new Semaphore(BODY_PERMITS);
-    private final RequestBodies bodies = new RequestBodies(MAX_BODY_BYTES, bodyPermits);
-    private final ReadBudget.Pool readMemory;
+    private final RequestBodies bodies = new RequestBodies(MAX_BODY_BYTES);
+    private final MemoryAccount account;
+    private final WaitPermits waitPermits;
     private final int maxRequests;
     private final Semaphore requestPermits;
 
@@ -106,10 +111,10 @@ public final class RestApi implements HttpHandler, AutoCloseable {
             int maxRequests) {
         this.sessions = sessions;
         this.metrics = new MetricsRoutes(metrics.own(), metrics.others());
-        this.readMemory = new ReadBudget.Pool(Runtime.getRuntime().maxMemory() / 4, metrics.heap());
+        this.account = metrics.heap();
         this.maxRequests = maxRequests;
         this.requestPermits = new Semaphore(maxRequests);
-        var waitPermits = new Semaphore(maxRequests - maxRequests / 10); // the others do not wait
+        this.waitPermits = new WaitPermits(maxRequests - maxRequests / 10, account); // the others do not wait
         var newRecords = new NewRecords(fetches, waitPermits);
         this.shares = new ShareClient(waitPermits, metrics.heap());
         this.members = new GroupMembers(newRecords, otherNodes, metrics.heap());
@@ -219,10 +224,19 @@ public final class RestApi implements HttpHandler, AutoCloseable {
 
     /// Refuses at once what would otherwise wait until its timeout, and then have an unknown outcome.
     private static Route needingLeaders(Route route) {
-        return request -> {
-            if (request.kafka().lacksPeers())
-                throw Problem.of(503, "not available now", "this node cannot reach other nodes", "ask another node");
-            return route.handle(request);
+        return new Route() {
+            @Override
+            public RestResponse handle(RestRequest request) throws Problem, IOException, InterruptedException {
+                if (request.kafka().lacksPeers())
+                    throw Problem.of(
+                            503, "not available now", "this node cannot reach other nodes", "ask another node");
+                return route.handle(request);
+            }
+
+            @Override
+            public boolean countsMemory() {
+                return route.countsMemory();
+            }
         };
     }
 
@@ -278,27 +292,30 @@ public final class RestApi implements HttpHandler, AutoCloseable {
     @Override
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            if (!requestPermits.tryAcquire()) {
+            if (!hasHeapForRequest() || !requestPermits.tryAcquire()) {
                 send(exchange, RestResponse.problem(tooMany()));
                 return;
             }
-            var budget = readMemory.newBudget();
-            try {
+            try (var budget = new ReadBudget(account);
+                    var memory = new BodyMemory(account)) {
                 ScopedValue.where(ReadBudget.OF_REQUEST, budget).call(() -> {
-                    var response = respond(exchange);
-                    // a stream goes on with its page; any other response counts as a body from here on
-                    if (response.body().hasRemaining()) budget.release();
-                    sendWithinMemory(exchange, response);
+                    var response = withinMemory(exchange, respond(exchange, memory), memory);
+                    send(exchange, response);
                     return response;
                 });
             } finally {
-                budget.release();
                 requestPermits.release();
             }
         }
     }
 
-    private RestResponse respond(HttpExchange exchange) throws IOException {
+    /// Requests that do not wait for messages end soon, so their threads are not charged.
+    private boolean hasHeapForRequest() {
+        long running = maxRequests - requestPermits.availablePermits() - waitPermits.waiting();
+        return running < MIN_RUNNING || !account.isFullWith(running * WaitPermits.REQUEST_BYTES);
+    }
+
+    private RestResponse respond(HttpExchange exchange, BodyMemory memory) throws IOException {
         try {
             BrowserRequests.check(exchange);
             var uri = exchange.getRequestURI();
@@ -307,18 +324,25 @@ public final class RestApi implements HttpHandler, AutoCloseable {
             if (isHead(exchange)) query.keySet().removeAll(ReadRoute.PARAMETERS_WITH_EFFECT);
             var session = sessions.open(Credentials.of(exchange));
             BrowserRequests.checkName(exchange);
-            return withBody(exchange, body -> {
-                var headers = exchange.getRequestHeaders();
-                var request = new RestRequest(
-                        session,
-                        match.parameters(),
-                        query,
-                        headers,
-                        body,
-                        ClientWatch.of(exchange)::start,
-                        () -> orLoginRefusal(SessionEnd.closed(), exchange));
-                return run(match.entry(), request, exchange);
-            });
+            // a GET may wait for long, and must not hold a body meanwhile
+            var body = isRead(exchange) ? new byte[0] : bodies.read(exchange, memory);
+            var request = new RestRequest(
+                    session,
+                    match.parameters(),
+                    query,
+                    exchange.getRequestHeaders(),
+                    ByteBuffer.wrap(body),
+                    ClientWatch.of(exchange)::start,
+                    () -> orLoginRefusal(SessionEnd.closed(), exchange),
+                    memory);
+            var route = match.entry();
+            if (route.route().countsMemory()) return run(route, request, exchange);
+            if (isRead(exchange)) memory.add(route.responseSize().expectedBytes(account));
+            else memory.addValuesOf(body);
+            var response = run(route, request, exchange);
+            if (!ReadBudget.current().hasMessages())
+                route.responseSize().onResponse(response.body().remaining());
+            return response;
         } catch (Problem problem) {
             return RestResponse.problem(problem);
         } catch (InterruptedException e) {
@@ -378,33 +402,20 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         return exchange.getRequestMethod().equals("GET") || isHead(exchange);
     }
 
-    @FunctionalInterface
-    private interface BodyUser {
-        RestResponse respond(ByteBuffer body) throws Problem, IOException, InterruptedException;
-    }
-
-    /// Reads the body, within the limits for one request and for all together.
-    private RestResponse withBody(HttpExchange exchange, BodyUser user)
-            throws Problem, IOException, InterruptedException {
-        // a GET may wait for long, and must not hold a body meanwhile
-        if (isRead(exchange)) return user.respond(ByteBuffer.allocate(0));
-        return bodies.read(exchange, body -> user.respond(ByteBuffer.wrap(body)));
-    }
-
-    /// Bodies count until the client has read them.
-    private void sendWithinMemory(HttpExchange exchange, RestResponse response) throws IOException {
-        int permits = response.body().remaining() / 1024;
-        if (bodyPermits.tryAcquire(permits)) {
-            try {
-                send(exchange, response);
-            } finally {
-                bodyPermits.release(permits);
-            }
-            return;
+    /// A response counts until the client has read it. A change is always reported, and the memory for messages
+    /// was reserved before. A response that is made while it is sent keeps all memory of its request.
+    private static RestResponse withinMemory(HttpExchange exchange, RestResponse response, BodyMemory memory) {
+        int bytes = response.body().remaining();
+        if (bytes == 0) return response;
+        var budget = ReadBudget.current();
+        if (!isRead(exchange) || budget.hasMessages() || bytes <= MAX_SMALL_RESPONSE_BYTES) memory.keep(bytes);
+        else if (!memory.tryKeep(bytes)) {
+            var streamed = response.streamed();
+            if (streamed != null) streamed.close();
+            return RestResponse.problem(Problem.of(new Failure.NoMemory()));
         }
-        var streamed = response.streamed();
-        if (streamed != null) streamed.close();
-        send(exchange, RestResponse.problem(RequestBodies.noMemory()));
+        budget.close();
+        return response;
     }
 
     private void send(HttpExchange exchange, RestResponse response) throws IOException {

@@ -6,9 +6,11 @@ import com.sun.net.httpserver.HttpExchange;
 import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
+import io.millrace.http.rest.route.BodyMemory;
 import io.millrace.http.rest.route.PercentEncoding;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestBodies;
+import io.millrace.http.rest.route.ResponseSize;
 import io.millrace.http.rest.security.BrowserRequests;
 import io.millrace.http.rest.security.KafkaSessions;
 import io.millrace.http.rest.security.KafkaSessions.Credentials;
@@ -21,8 +23,9 @@ import io.millrace.registry.state.RegistryError;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,23 +53,21 @@ public final class SchemaApi {
     /// More does not fit into a record of the topic, whose limit is 1 MB, even if half of it are escapes.
     private static final int MAX_BODY_BYTES = 2 << 20;
 
-    /// The bodies of all requests, and the responses that clients read, in KiB: an eighth of the heap.
-    private static final int BODY_PERMITS =
-            (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 8 / 1024);
+    /// Requests that may be in progress at once. Further requests get status 503.
+    private static final int MAX_REQUESTS = 1_024;
 
-    /// Requests that may be processed at once.
-    private static final int MAX_REQUESTS = Math.clamp(Runtime.getRuntime().maxMemory() / 16 / MAX_BODY_BYTES, 2, 64);
-
-    /// How long further requests wait.
-    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+    /// The segments of the longest path.
+    private static final int MAX_SEGMENTS = 5;
 
     private final KafkaSessions sessions;
     private final SchemaStore store;
     private final AuditTrail audit;
     private final AccessPolicy policy;
-    private final Semaphore permits = new Semaphore(MAX_REQUESTS, true);
-    private final Semaphore bodyPermits = new Semaphore(BODY_PERMITS);
-    private final RequestBodies bodies = new RequestBodies(MAX_BODY_BYTES, bodyPermits);
+    private final Semaphore permits = new Semaphore(MAX_REQUESTS);
+    private final RequestBodies bodies = new RequestBodies(MAX_BODY_BYTES);
+
+    /// By the kind of path; see [#responseSizeOf].
+    private final Map<List<Integer>, ResponseSize> responseSizes = new ConcurrentHashMap<>();
 
     public SchemaApi(KafkaSessions sessions, SchemaStore store, AccessPolicy policy, AuditTrail audit) {
         this.audit = audit;
@@ -83,19 +84,30 @@ public final class SchemaApi {
     /// Answers a request, and closes it.
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            var reply = respond(exchange);
-            // Only GET has large responses, and may fail after it was handled.
-            int permits = methodOf(exchange).equals("GET") ? reply.body().length() / 1024 : 0;
-            if (!bodyPermits.tryAcquire(permits)) {
+            if (!permits.tryAcquire()) {
                 send(exchange, busy());
                 return;
             }
-            try {
+            try (var memory = new BodyMemory(store.memory())) {
+                var reply = respond(exchange, memory);
+                long bytes = 2L * reply.body().length(); // as text and as bytes
+                // Only GET has large responses, and may fail after it was handled.
+                if (!methodOf(exchange).equals("GET") || reply.status() != 200) memory.keep(bytes);
+                else if (!memory.tryKeep(bytes)) reply = busy();
                 send(exchange, reply);
             } finally {
-                bodyPermits.release(permits);
+                permits.release();
             }
         }
+    }
+
+    /// Paths are of one kind if they have the same beginning and the same number of segments.
+    private ResponseSize responseSizeOf(String path) {
+        int beginning = PATHS.indexOf(
+                PATHS.stream().filter(path::startsWith).findFirst().orElse(PREFIX));
+        int segments = (int)
+                Math.min(MAX_SEGMENTS, path.chars().filter(each -> each == '/').count());
+        return responseSizes.computeIfAbsent(List.of(beginning, segments), _ -> new ResponseSize());
     }
 
     /// The server leaves out the body of a response to HEAD.
@@ -107,15 +119,18 @@ public final class SchemaApi {
         return refusal(RegistryError.UNAVAILABLE, "This node has too many requests. Try again later.");
     }
 
-    private RegistryReply respond(HttpExchange exchange) throws IOException {
+    private RegistryReply respond(HttpExchange exchange, BodyMemory memory) throws IOException {
         try {
             BrowserRequests.check(exchange);
             var session = sessions.open(Credentials.of(exchange));
             BrowserRequests.checkName(exchange);
 
             awaitQuota(session, exchange);
+            var body = bodies.read(exchange, memory);
             // the login may end before the body has arrived
-            return bodies.read(exchange, body -> respond(exchange, body, sessions.open(Credentials.of(exchange))));
+            return respond(exchange, body, sessions.open(Credentials.of(exchange)), memory);
+        } catch (SharedSchemas.NoMemoryException _) {
+            return busy();
         } catch (Problem problem) {
             return refusal(
                     switch (problem.status()) {
@@ -149,8 +164,9 @@ public final class SchemaApi {
         }
     }
 
-    private RegistryReply respond(HttpExchange exchange, byte[] body, KafkaSession session)
+    private RegistryReply respond(HttpExchange exchange, byte[] body, KafkaSession session, BodyMemory memory)
             throws Problem, InterruptedException {
+        memory.addValuesOf(body);
         var uri = exchange.getRequestURI();
         PercentEncoding.check(uri.toString());
         String path = uri.getRawPath();
@@ -160,12 +176,13 @@ public final class SchemaApi {
         var request = new RegistryRequest(
                 methodOf(exchange), relativePath, query == null ? "" : query, type == null ? "" : type, text(body));
         var access = SchemaRights.of(policy, session);
-        if (!permits.tryAcquire(MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS)) return busy();
-        try {
-            return new AuditedRequest(request, session, audit).handle(store, access);
-        } finally {
-            permits.release();
-        }
+        var audited = new AuditedRequest(request, session, audit);
+        if (!request.method().equals("GET")) return audited.handle(store, access);
+        var size = responseSizeOf(relativePath);
+        memory.add(size.expectedBytes(store.memory()));
+        var reply = audited.handle(store, access);
+        size.onResponse(reply.body().length());
+        return reply;
     }
 
     private static RegistryReply refusal(RegistryError error, String message) {

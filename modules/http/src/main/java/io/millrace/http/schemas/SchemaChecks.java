@@ -1,6 +1,9 @@
 package io.millrace.http.schemas;
 
 import io.millrace.http.schemas.SchemaStore.Lookup;
+import io.millrace.json.TreeBudget;
+import io.millrace.model.metrics.WorkMemory;
+import io.millrace.model.metrics.WorkMemory.Result;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordSchemas;
 import io.millrace.registry.SchemaQuery;
@@ -14,7 +17,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Checks records of producers against the schemas of the registry.
@@ -33,6 +39,12 @@ public final class SchemaChecks implements RecordSchemas {
 
     /// At the limit everything is forgotten.
     private static final int MAX_KNOWN = 10_000;
+
+    /// A schema reads a copy of the payload, and copies a field out of that.
+    private static final int COPIES_OF_PAYLOAD = 2;
+
+    /// A smaller payload costs no reservation, unless its tree is large.
+    private static final int MAX_UNRESERVED_BYTES = 8 << 10;
 
     private static final Finding MATCHING = new Finding.Matching();
 
@@ -108,14 +120,33 @@ public final class SchemaChecks implements RecordSchemas {
         return switch (find(topic, part, framed.id())) {
             case Lookup.Missing(var reason) -> new Finding.Mismatched("the %s: %s".formatted(part.word(), reason));
             case Lookup.Unavailable(var reason) -> new Finding.Undecided(reason);
-            case Lookup.Found(var schemas, var _) -> {
-                if (!decodes || !(framed.validate(schemas) instanceof DecodedRecord.Mismatch mismatch)) yield MATCHING;
-                // Another topic's schema may be secret: the message would name its fields.
-                boolean isOwn = find(topic, part, null) instanceof Lookup.Found;
-                yield new Finding.Mismatched("the %s does not match schema %s".formatted(part.word(), framed.id())
-                        + (isOwn ? ": " + mismatch.message() : ""));
-            }
+            case Lookup.Found(var schemas, var _) -> decodes ? validate(topic, part, framed, schemas) : MATCHING;
         };
+    }
+
+    private Finding validate(String topic, RecordPart part, FramedPayload framed, List<ParsedSchema> schemas) {
+        var lastResult = new AtomicReference<>(Result.RESERVED);
+        Optional<DecodedRecord> checked;
+        try (var memory = new WorkMemory(store.memory())) {
+            long payloadBytes = framed.payload().remaining();
+            LongPredicate reserve = treeBytes -> {
+                lastResult.set(memory.reserve(COPIES_OF_PAYLOAD * payloadBytes + treeBytes));
+                return lastResult.get() == Result.RESERVED;
+            };
+            checked = payloadBytes <= MAX_UNRESERVED_BYTES || reserve.test(0)
+                    ? TreeBudget.within(reserve, budget -> Optional.of(framed.validate(schemas, budget)))
+                    : Optional.empty();
+        }
+        if (lastResult.get() == Result.BUSY) return new Finding.Undecided("other requests take the memory of the node");
+        if (checked.isEmpty())
+            return new Finding.Mismatched(
+                    "the %s is too large to be checked against schema %s: send smaller records, or give the nodes a larger heap"
+                            .formatted(part.word(), framed.id()));
+        if (!(checked.get() instanceof DecodedRecord.Mismatch mismatch)) return MATCHING;
+        // Another topic's schema may be secret: the message would name its fields.
+        boolean isOwn = find(topic, part, null) instanceof Lookup.Found;
+        return new Finding.Mismatched("the %s does not match schema %s".formatted(part.word(), framed.id())
+                + (isOwn ? ": " + mismatch.message() : ""));
     }
 
     private static Finding withoutId(RecordPart part, boolean hasHeader) {

@@ -1,29 +1,32 @@
 package io.millrace.http.schemas;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.deadletter.DeadLetterOrigin;
+import io.millrace.client.read.ReadBudget;
+import io.millrace.client.read.StoredMessage;
 import io.millrace.http.rest.message.RecordDecoder;
 import io.millrace.http.schemas.SchemaStore.Lookup;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.rights.AccessPolicy;
+import io.millrace.model.metrics.WorkMemory.Result;
 import io.millrace.model.record.LogRecord;
 import io.millrace.registry.Decoding;
 import io.millrace.registry.SchemaAnswer;
 import io.millrace.registry.SchemaQuery;
 import io.millrace.registry.rest.RegistryAccess;
-import io.millrace.registry.schema.FramedPayload;
 import io.millrace.registry.schema.RecordPart;
 import io.millrace.registry.schema.SchemaId;
-import io.millrace.wire.record.LargeRecordLock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes keys and values with the schemas of the registry. Any thread may use it.
@@ -33,13 +36,10 @@ public final class SchemaRecordDecoder implements RecordDecoder {
     /// up.
     private static final int MAX_SCHEMAS = 50;
 
-    /// Enough for a usual key beside a value of any size.
-    private static final long MIN_DECODING_BYTES = 1 << 20;
+    /// A character takes up to two bytes. A small text is also copied into the response, where it may grow.
+    private static final int COPIES_OF_LARGE_TEXT = 2;
 
-    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-
-    /// The tree of a value can take hundreds of times its size, so larger values need the [LargeRecordLock].
-    private static final long MAX_CONCURRENT_BYTES = HEAP_BYTES / 4096;
+    private static final int COPIES_OF_SMALL_TEXT = 4;
 
     private final SchemaStore store;
     private final AccessPolicy policy;
@@ -52,7 +52,7 @@ public final class SchemaRecordDecoder implements RecordDecoder {
     @Override
     public List<Optional<String>> decode(
             KafkaSession client, RecordPart part, Decoding decoding, List<TopicMessage> messages)
-            throws InterruptedException {
+            throws ClientException, InterruptedException {
         var access = SchemaRights.of(policy, client);
         var image = client.image();
         var known = new HashMap<SchemaQuery, SchemaAnswer>();
@@ -61,36 +61,30 @@ public final class SchemaRecordDecoder implements RecordDecoder {
             var record = each.message().toLogRecord();
             Function<SchemaId, SchemaAnswer> schemas =
                     id -> find(new SchemaQuery(producedTo(image, each.topic(), record), part, id), known, access);
-            decoded.add(Optional.ofNullable(each.bytesOf(part))
-                    .flatMap(data -> decode(decoding, data, record, record.lastHeader(part.header()), schemas)));
+            var data = each.bytesOf(part);
+            decoded.add(
+                    data == null
+                            ? Optional.empty()
+                            : decode(decoding, data, record.lastHeader(part.header()), schemas));
         }
         return decoded;
     }
 
-    /// @param schemas remembers its answers
-    private Optional<String> decode(
-            Decoding decoding,
-            ByteBuffer data,
-            LogRecord record,
-            @Nullable ByteBuffer header,
-            Function<SchemaId, SchemaAnswer> schemas) {
-        LongFunction<Optional<String>> within = maxBytes -> decoding.decode(data, header, schemas, _ -> {}, maxBytes);
-        if (data.remaining() <= MAX_CONCURRENT_BYTES) return within.apply(maxBytes(data, record));
-        // The look-up of a schema can wait for file threads, so it comes before the lock.
-        if (decoding.needsRegistry()) {
-            var _ = FramedPayload.read(header, data).map(framed -> schemas.apply(framed.id()));
-        }
-        return LargeRecordLock.get(() -> {
-            long freeBytes = Math.max(HEAP_BYTES / 32, store.memory().freeBytes());
-            return within.apply(Math.min(freeBytes, maxBytes(data, record)));
+    private static Optional<String> decode(
+            Decoding decoding, ByteBuffer data, @Nullable ByteBuffer header, Function<SchemaId, SchemaAnswer> schemas)
+            throws ClientException {
+        var budget = ReadBudget.current();
+        var isBusy = new AtomicBoolean();
+        var text = decoding.decode(data, header, schemas, _ -> {}, bytes -> {
+            var result = budget.reserveForDecoding(bytes - data.remaining()); // the page has the data
+            isBusy.set(result == Result.BUSY);
+            return result == Result.RESERVED;
         });
-    }
-
-    /// The heap for decoding a key or a value: only a decoding that would exhaust the heap is given up. A large
-    /// key and a large value share it.
-    private static long maxBytes(ByteBuffer data, LogRecord record) {
-        long otherBytes = record.sizeBytes() - data.remaining();
-        return Math.max(MIN_DECODING_BYTES, HEAP_BYTES / 4 * 3 - 4 * otherBytes);
+        long length = text.map(String::length).orElse(0);
+        budget.endDecoding(
+                length * (length > StoredMessage.MAX_COPIED_BYTES ? COPIES_OF_LARGE_TEXT : COPIES_OF_SMALL_TEXT));
+        if (isBusy.get()) throw new ClientException(new Failure.NoMemory());
+        return text;
     }
 
     private SchemaAnswer find(SchemaQuery query, Map<SchemaQuery, SchemaAnswer> known, RegistryAccess access) {

@@ -6,10 +6,12 @@ import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.Subject;
 import io.millrace.http.rest.message.RecordEncoder;
+import io.millrace.http.rest.route.BodyMemory;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.json.JsonText;
 import io.millrace.json.JsonValue;
 import io.millrace.json.JsonValues;
+import io.millrace.json.TreeBudget;
 import io.millrace.metadata.rights.AccessPolicy;
 import io.millrace.model.UserText;
 import io.millrace.model.access.MissingRight;
@@ -24,6 +26,7 @@ import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.utils.Utils;
 
 /// Encodes keys and values with the schemas of the registry. Any thread may use it.
@@ -35,6 +38,12 @@ public final class SchemaRecordEncoder implements RecordEncoder {
     /// Of all results of a request: the defaults of a schema can make a record far larger than its JSON.
     private static final int MAX_ENCODED_BYTES = 32 << 20;
 
+    /// The libraries convert a value into a tree of their own, before they write it.
+    private static final int COPIES_OF_TREE = 3;
+
+    /// The objects of an encoded key or value, and of its new message.
+    private static final int RESULT_BYTES = 160;
+
     private final SchemaStore store;
     private final AccessPolicy policy;
 
@@ -44,23 +53,39 @@ public final class SchemaRecordEncoder implements RecordEncoder {
     }
 
     @Override
-    public List<EncodedRecord> encode(KafkaSession client, String topic, String subject, List<ByteBuffer> json)
+    public List<EncodedRecord> encode(
+            KafkaSession client, String topic, String subject, List<ByteBuffer> json, BodyMemory memory)
             throws Problem, InterruptedException {
         requireRightToWrite(client, topic);
-        var name = resolve(client, subject);
-        return store.compute(registry -> {
-            var results = new ArrayList<EncodedRecord>();
-            long bytes = 0;
-            for (var each : json) {
-                var result = bytes > MAX_ENCODED_BYTES
-                        ? new DecodedRecord.Mismatch("", "the encoded messages are too large for one request")
-                        : encode(registry, name, each);
-                results.add(result);
-                if (!(result instanceof EncodedRecord.Encoded(var data))) break;
-                bytes += data.remaining();
-            }
-            return results;
-        });
+        try {
+            var name = resolve(client, subject);
+            return store.compute(registry -> encodeAll(registry, name, json, memory))
+                    .orElseThrow(memory::refusal);
+        } catch (SharedSchemas.NoMemoryException _) {
+            throw Problem.of(new Failure.NoMemory());
+        }
+    }
+
+    /// Empty if the request does not get the memory.
+    private static Optional<List<EncodedRecord>> encodeAll(
+            SchemaRegistry registry, String subject, List<ByteBuffer> json, BodyMemory memory) {
+        var results = new ArrayList<EncodedRecord>();
+        long bytes = 0;
+        for (var each : json) {
+            Optional<EncodedRecord> result = bytes > MAX_ENCODED_BYTES
+                    ? Optional.of(new DecodedRecord.Mismatch("", "the encoded messages are too large for one request"))
+                    : TreeBudget.within(
+                            treeBytes -> memory.reserveBeside(COPIES_OF_TREE * treeBytes),
+                            budget -> Optional.of(encode(registry, subject, each, budget)));
+            if (result.isEmpty()) return Optional.empty();
+            results.add(result.get());
+            if (!(result.get() instanceof EncodedRecord.Encoded(var data))) break;
+            bytes += data.remaining();
+            // the copies in batches and requests were counted with the size of the JSON
+            if (!memory.tryAdd(RESULT_BYTES + data.remaining() + 2L * Math.max(0, data.remaining() - each.remaining())))
+                return Optional.empty();
+        }
+        return Optional.of(results);
     }
 
     /// The leader checks this too, but only after the encoding has kept the threads of the registry busy.
@@ -86,17 +111,17 @@ public final class SchemaRecordEncoder implements RecordEncoder {
     }
 
     /// A string that does not match may hold an object or an array that does.
-    private static EncodedRecord encode(SchemaRegistry registry, String subject, ByteBuffer json) {
+    private static EncodedRecord encode(SchemaRegistry registry, String subject, ByteBuffer json, TreeBudget budget) {
         if (json.remaining() > MAX_JSON_BYTES)
             return new DecodedRecord.Mismatch("", "it has more than %d MiB".formatted(MAX_JSON_BYTES >> 20));
         try {
-            var value = JsonValues.parse(UserText.decode(Utils.toArray(json)));
+            var value = JsonValues.parse(UserText.decode(Utils.toArray(json)), budget);
             var result = registry.encode(subject, value);
             return result instanceof DecodedRecord.Mismatch
                             && value instanceof JsonValue.JsonString(var text)
                             && (text.strip().startsWith("{") || text.strip().startsWith("["))
                             && JsonText.isJson(text.strip())
-                    ? registry.encode(subject, JsonValues.parse(text))
+                    ? registry.encode(subject, JsonValues.parse(text, budget))
                     : result;
         } catch (IOException | IllegalArgumentException e) {
             return new DecodedRecord.Mismatch("", String.valueOf(e.getMessage()));

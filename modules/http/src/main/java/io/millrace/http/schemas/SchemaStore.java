@@ -160,10 +160,11 @@ public final class SchemaStore {
         this.version = version;
     }
 
-    /// Counts the stored schemas in the limit for all state of the node, and refuses new schemas at that limit.
+    /// Counts the stored and parsed schemas in the limit for all state of the node, and refuses new schemas at
+    /// that limit.
     public void countIn(MemoryAccount shared) {
         heap = shared;
-        shared.track(() -> storedBytes);
+        shared.track(() -> storedBytes + schemas.usedBytes());
     }
 
     MemoryAccount memory() {
@@ -283,7 +284,7 @@ public final class SchemaStore {
                     return new Decided(previous.reply().withoutRecords(), read.id(), read.position());
                 current = snapshotOf(read);
             }
-            var reply = threads.call(() -> answer(current.registry(), request, access));
+            var reply = onThread(() -> answer(current.registry(), request, access));
             boolean isCertain = current.problem().isEmpty() || isCertainWithoutTopic(reply);
             boolean isLate = System.nanoTime() - deadlineNs >= 0;
             if (!isCertain && isLate)
@@ -369,10 +370,12 @@ public final class SchemaStore {
             synchronized (this) {
                 current = snapshotOf(readToEnd(sinceNs));
             }
-            var found = threads.call(() -> search.apply(current.registry()));
+            var found = onThread(() -> search.apply(current.registry()));
             return found instanceof Lookup.Missing && !current.problem().isEmpty()
                     ? new Lookup.Unavailable(current.problem())
                     : found;
+        } catch (SharedSchemas.NoMemoryException e) {
+            return new Lookup.Unavailable(String.valueOf(e.getMessage()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return new Lookup.Unavailable("this node is stopping");
@@ -386,7 +389,12 @@ public final class SchemaStore {
         synchronized (this) {
             registry = snapshotOf(readToEnd(sinceNs)).registry();
         }
-        return threads.call(() -> work.apply(registry));
+        return onThread(() -> work.apply(registry));
+    }
+
+    /// @throws SharedSchemas.NoMemoryException if a schema cannot be parsed now
+    private <T> T onThread(Supplier<T> work) throws InterruptedException {
+        return threads.call(() -> SharedSchemas.within(memory(), work));
     }
 
     /// Reads the topic to its end, unless another request has begun to do so after `sinceNs`.

@@ -1,5 +1,8 @@
 package io.millrace.http.schemas;
 
+import io.millrace.model.metrics.MemoryAccount;
+import io.millrace.model.metrics.WorkMemory;
+import io.millrace.model.metrics.WorkMemory.Result;
 import io.millrace.registry.schema.ParseResult;
 import io.millrace.registry.schema.ParseResult.Parsed;
 import io.millrace.registry.schema.ParsedSchema;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Parses and compares schemas for all requests of this node, and remembers the results. A request does its work
@@ -21,11 +25,47 @@ final class SharedSchemas implements SchemaWork {
     /// Larger schemas are parsed one after the other, because a parsed schema takes many times the memory of its text.
     private static final int MAX_SMALL_CHARACTERS = 100_000;
 
+    /// Smaller schemas need no reservation, since few threads parse schemas.
+    private static final int MAX_UNRESERVED_BYTES = 16 << 10;
+
     /// Comparisons of one schema with others. At the limit they are forgotten.
     private static final int MAX_COMPARISONS = 1_000;
 
-    /// A schema that would take more is not parsed.
-    private static final long MAX_SCHEMA_BYTES = Runtime.getRuntime().maxMemory() / 4 * 3;
+    /// Ends a computation that cannot parse a schema now. The rules of the registry have no outcome for that.
+    static final class NoMemoryException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        NoMemoryException() {
+            super("other requests take the memory of this node", null, false, false);
+        }
+    }
+
+    /// The memory of one computation. It has at most two schemas at a time that are not remembered: a reader and a
+    /// writer.
+    private static final class Computation {
+        private final MemoryAccount account;
+        private final WorkMemory memory;
+        private long lastBytes;
+
+        Computation(MemoryAccount account) {
+            this.account = account;
+            this.memory = new WorkMemory(account);
+        }
+
+        /// False if the heap is too small for the schema. A schema of usual size only has to wait.
+        boolean reserve(long bytes) {
+            var result = memory.reserve(lastBytes + bytes);
+            if (result == Result.TOO_LARGE && lastBytes + bytes > account.heapBytes() / 4) return false;
+            if (result != Result.RESERVED) throw new NoMemoryException();
+            lastBytes = bytes;
+            return true;
+        }
+    }
+
+    private static final ScopedValue<Computation> COMPUTATION = ScopedValue.newInstance();
+
+    /// Written under the lock of `recent`, and read by every thread that admits state.
+    private volatile long recentBytes;
 
     /// Guarded by itself.
     private final RecentSchemas recent = new RecentSchemas();
@@ -41,16 +81,35 @@ final class SharedSchemas implements SchemaWork {
     /// The obstacles by reader and writer, as long as both are in use. Guarded by itself.
     private final Map<ParsedSchema, Map<ParsedSchema, List<String>>> comparisons = new WeakHashMap<>();
 
+    /// Runs work on this thread, and charges the schemas that it parses until it ends.
+    ///
+    /// @throws NoMemoryException if other requests have that memory
+    static <T> T within(MemoryAccount account, Supplier<T> work) {
+        var computation = new Computation(account);
+        try {
+            return ScopedValue.where(COMPUTATION, computation).call(work::get);
+        } finally {
+            computation.memory.close();
+        }
+    }
+
+    /// About how much heap the remembered schemas take.
+    long usedBytes() {
+        return recentBytes;
+    }
+
     @Override
     public ParseResult parse(SchemaType type, SchemaSource source) {
         var known = find(type, source);
         if (known != null) return new Parsed(known);
-        if (source.characters() <= MAX_SMALL_CHARACTERS) return parseNow(type, source);
         long bytes = ParsedSize.of(type, source);
-        if (bytes > MAX_SCHEMA_BYTES)
+        if (bytes > MAX_UNRESERVED_BYTES
+                && COMPUTATION.isBound()
+                && !COMPUTATION.get().reserve(bytes))
             return new ParseResult.Invalid(
                     "With its references, it needs up to %d MB of memory: give the nodes a larger heap"
                             .formatted(bytes >> 20));
+        if (source.characters() <= MAX_SMALL_CHARACTERS) return parseNow(type, source);
         largeSchema.lock();
         try {
             var wanted = new Source(type, source);
@@ -69,6 +128,7 @@ final class SharedSchemas implements SchemaWork {
     void fitBeside(long storedBytes, long shareBytes) {
         synchronized (recent) {
             recent.setMaxBytes(Math.clamp(shareBytes - storedBytes, shareBytes / 8, shareBytes / 2));
+            recentBytes = recent.sizeBytes();
         }
     }
 
@@ -83,6 +143,7 @@ final class SharedSchemas implements SchemaWork {
         if (result instanceof Parsed(var schema)) {
             synchronized (recent) {
                 recent.add(type, source, schema);
+                recentBytes = recent.sizeBytes();
             }
         }
         return result;

@@ -30,7 +30,7 @@ public final class HttpListener implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
 
-    private static final int BACKLOG = 1_024;
+    private static final int BACKLOG = 4_096;
 
     /// After a connection could not be accepted, for example because there are too many open files.
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -70,7 +70,7 @@ public final class HttpListener implements AutoCloseable {
     /// Binds an address. Connections are accepted from [#start] on.
     ///
     /// @param tls            null for plain HTTP
-    /// @param maxConnections further connections are closed
+    /// @param maxConnections further connections replace unused connections, or wait
     public static HttpListener bind(InetSocketAddress address, @Nullable ServerTls tls, int maxConnections)
             throws IOException {
         return bind(address, tls, maxConnections, Timeouts.DEFAULT);

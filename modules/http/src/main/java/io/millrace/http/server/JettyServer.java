@@ -9,6 +9,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.ArrayByteBufferPool;
@@ -43,6 +44,9 @@ final class JettyServer {
 
     /// How often to look for connections without a request, or with a certificate that is no longer valid.
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    /// At the limit of connections, before the next look for an unused connection.
+    private static final Duration ADMISSION_PAUSE = Duration.ofMillis(5);
 
     private final ExecutorService requestThreads = Executors.newVirtualThreadPerTaskExecutor();
     private final @Nullable ServerTls tls;
@@ -102,17 +106,20 @@ final class JettyServer {
 
     private void closeExpiredConnections() {
         server.getScheduler().schedule(this::closeExpiredConnections, CHECK_INTERVAL);
-        for (var endPoint : connections.removeExpired(System.nanoTime())) {
-            IO.close(endPoint.getConnection()); // tells a client of HTTP/2 or TLS
-            endPoint.close();
-        }
+        for (var endPoint : connections.removeExpired(System.nanoTime())) close(endPoint);
         if (tls == null) return;
         for (var socket : connector.getConnectedEndPoints())
             if (socket.getConnection() instanceof SslConnection connection) closeIfUntrusted(connection);
     }
 
-    /// A certificate is checked only in a full handshake, and a connection or a resumed session can outlast it. The
-    /// connection is closed instead of answered, because a client shows a renewed certificate only on a new one.
+    private static void close(EndPoint endPoint) {
+        IO.close(endPoint.getConnection()); // tells a client of HTTP/2 or TLS
+        endPoint.close();
+    }
+
+    /// A certificate is checked only in a full handshake, and a connection or a resumed session can outlast it.
+    /// The connection is closed instead of answered, because a client shows a renewed certificate only on a new
+    /// one.
     ///
     /// @return whether the connection was closed
     private boolean closeIfUntrusted(SslConnection connection) {
@@ -177,6 +184,7 @@ final class JettyServer {
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain; charset=utf-8");
         response.getHeaders().put("X-Content-Type-Options", "nosniff");
         response.getHeaders().put(HttpHeader.CONNECTION, "close");
+        if (response.getStatus() == 503) response.getHeaders().put(HttpHeader.RETRY_AFTER, "1");
         var endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
         var timeout = server.getScheduler().schedule(endPoint::close, timeouts.transfer());
         var text = request.getAttribute(ErrorHandler.ERROR_MESSAGE) + "\n";
@@ -194,7 +202,9 @@ final class JettyServer {
         requestThreads.shutdownNow();
     }
 
-    /// Closes connections beyond the limit. Jetty's own limit would let them wait without an answer.
+    /// At the limit, a new connection replaces an unused connection. Until there is any, it waits, and further
+    /// connections wait in the backlog of the socket. Requests have a lower limit, so connections soon become
+    /// unused.
     private final class LimitedConnector extends ServerConnector {
 
         LimitedConnector(ConnectionFactory[] protocols) {
@@ -207,9 +217,14 @@ final class JettyServer {
         }
 
         void admit(SocketChannel channel) throws IOException {
-            if (!connections.tryAdd(channel)) {
-                channel.close();
-                return;
+            while (!connections.tryAdd(channel)) {
+                var unused = connections.removeUnused(System.nanoTime());
+                if (unused != null) JettyServer.close(unused);
+                else if (isRunning()) LockSupport.parkNanos(ADMISSION_PAUSE.toNanos());
+                else {
+                    channel.close();
+                    return;
+                }
             }
             channel.configureBlocking(false);
             configure(channel.socket());

@@ -1,6 +1,7 @@
 package io.millrace.http.server;
 
 import java.nio.channels.Channel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +15,8 @@ final class OpenConnections {
 
     /// With more idle connections, responses say that their connection closes, and idle connections end sooner.
     private static final int MAX_IDLE = 256;
+
+    private static final Duration MIN_UNUSED = Duration.ofSeconds(1);
 
     private static final class Usage {
         /// Null until Jetty has taken over the channel.
@@ -41,6 +44,26 @@ final class OpenConnections {
         if (usages.size() >= limit.getAsInt()) return false;
         usages.put(channel, new Usage());
         return true;
+    }
+
+    /// Forgets a connection without a request, to make room for a new connection. The caller closes it. Null if
+    /// all are in use.
+    ///
+    /// A connection whose last response has ended it goes first. Any other connection may just be getting a
+    /// request, so it must have been unused for a while. A new connection keeps the time for its first request.
+    synchronized @Nullable EndPoint removeUnused(long nowNs) {
+        EndPoint chosen = null;
+        long longestNs = MIN_UNUSED.toNanos();
+        for (var usage : usages.values()) {
+            if (usage.requests > 0 || !usage.hadRequest || usage.endPoint == null) continue;
+            long unusedNs = usage.endPoint.isOutputShutdown() ? Long.MAX_VALUE : nowNs - usage.idleSinceNs;
+            if (unusedNs < longestNs) continue;
+            chosen = usage.endPoint;
+            longestNs = unusedNs;
+            if (unusedNs == Long.MAX_VALUE) break;
+        }
+        if (chosen != null) remove(channelOf(chosen));
+        return chosen;
     }
 
     synchronized void onOpened(EndPoint endPoint) {
@@ -76,8 +99,9 @@ final class OpenConnections {
         idle++;
     }
 
+    /// Whether many connections are idle, or the connections are within 5% of their limit.
     synchronized boolean isCrowded() {
-        return idle >= MAX_IDLE;
+        return idle >= MAX_IDLE || (long) usages.size() * 20 >= limit.getAsInt() * 19L;
     }
 
     /// Forgets the connections that have been without a request for too long. The caller closes them.

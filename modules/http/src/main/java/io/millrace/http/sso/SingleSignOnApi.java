@@ -3,6 +3,7 @@ package io.millrace.http.sso;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.millrace.client.Failure;
+import io.millrace.http.rest.route.BodyMemory;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestBodies;
 import io.millrace.http.rest.route.RequestJson;
@@ -10,6 +11,7 @@ import io.millrace.http.rest.route.RestResponse;
 import io.millrace.http.rest.security.BrowserRequests;
 import io.millrace.json.Json;
 import io.millrace.json.JsonText;
+import io.millrace.model.metrics.MemoryAccount;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
@@ -28,15 +30,16 @@ public final class SingleSignOnApi implements HttpHandler {
     private static final int MAX_STEPS = 32;
 
     private static final int MAX_BODY_BYTES = 1 << 20;
-    private static final int MAX_KIB_OF_ALL_BODIES = 16 << 10;
 
     private record Input(String ticket, String query) {}
 
     private final SingleSignOn login;
+    private final MemoryAccount account;
     private final Semaphore stepPermits = new Semaphore(MAX_STEPS);
-    private final RequestBodies bodies = new RequestBodies(MAX_BODY_BYTES, new Semaphore(MAX_KIB_OF_ALL_BODIES));
+    private final RequestBodies bodies = new RequestBodies(MAX_BODY_BYTES);
 
-    public SingleSignOnApi(SingleSignOn login) {
+    public SingleSignOnApi(SingleSignOn login, MemoryAccount account) {
+        this.account = account;
         this.login = login;
     }
 
@@ -52,9 +55,11 @@ public final class SingleSignOnApi implements HttpHandler {
     }
 
     private RestResponse respond(HttpExchange exchange) throws IOException {
-        try {
+        try (var memory = new BodyMemory(account)) {
             BrowserRequests.check(exchange);
-            return bodies.read(exchange, body -> run(exchange, parse(body)));
+            var body = bodies.read(exchange, memory);
+            memory.addValuesOf(body);
+            return run(exchange, parse(body));
         } catch (Problem problem) {
             return RestResponse.problem(problem);
         } catch (InterruptedException _) {

@@ -65,7 +65,7 @@ class ApiDescriptionTest {
                 },
                 (_, _) -> false,
                 new MetricsSources(NOTHING_MEASURED, (_, _) -> Optional.empty(), MemoryAccount.UNLIMITED),
-                new RecordCodecs((_, _, _, _) -> List.of(), (_, _, _, _) -> List.of()),
+                new RecordCodecs((_, _, _, _, _) -> List.of(), (_, _, _, _) -> List.of()),
                 100);
     }
 

@@ -308,14 +308,15 @@ class HttpListenerTest {
     }
 
     @Test
-    void aConnectionBeyondTheLimitIsClosed() throws IOException {
-        listener.setMaxConnections(1);
-        try (var first = connect()) {
-            first.getOutputStream().write("GET /a HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(ISO_8859_1));
-            assertEquals('H', first.getInputStream().read());
-            assertThrows(IOException.class, () -> {
-                if (send("GET /b HTTP/1.1\r\nHost: a\r\n\r\n").isEmpty()) throw new IOException("closed");
-            });
+    void aConnectionBeyondTheLimitReplacesAnUnusedConnection() throws IOException {
+        try (var unused = connect()) {
+            unused.getOutputStream().write("GET /a HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(ISO_8859_1));
+            assertEquals('H', unused.getInputStream().read());
+            listener.setMaxConnections(1);
+
+            assertTrue(send("GET /b HTTP/1.1\r\nHost: a\r\n\r\n").startsWith("HTTP/1.1 200"));
+            assertTrue(send("GET /c HTTP/1.1\r\nHost: a\r\n\r\n").startsWith("HTTP/1.1 200"));
+            assertTrue(new String(unused.getInputStream().readAllBytes(), ISO_8859_1).startsWith("TTP/1.1 200"));
         }
     }
 
@@ -435,11 +436,12 @@ class HttpListenerTest {
     void thePortIsFreeWhenTheListenerIsClosed() throws IOException {
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         for (int round = 0; round < 200; round++) {
-            try (var reopened = HttpListener.bind(address, null, 0)) {
+            try (var reopened = HttpListener.bind(address, null, 1)) {
                 address = reopened.address();
                 reopened.start();
-                try (var refused = new Socket(address.getAddress(), address.getPort())) {
-                    assertEquals(-1, refused.getInputStream().read());
+                try (var client = new Socket(address.getAddress(), address.getPort())) {
+                    client.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(ISO_8859_1));
+                    assertEquals('H', client.getInputStream().readAllBytes()[0]);
                 }
             }
         }

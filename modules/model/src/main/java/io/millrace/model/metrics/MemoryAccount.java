@@ -109,6 +109,12 @@ public final class MemoryAccount {
         return bytes - bytes / OPTIONAL_DIVISOR;
     }
 
+    /// What the state leaves of the account beyond the memory for work. See [WorkMemory].
+    long spareBytes() {
+        long stateBytes = stateBytes();
+        return Math.max(0, percentOfHeap(MAX_TOTAL_PERCENT) - stateBytes - workLimitBytes(stateBytes));
+    }
+
     /// Counts a kind of state from now on. Any thread calls `usedBytes`.
     public synchronized void track(LongSupplier usedBytes) {
         if (heapBytes > 0)
@@ -172,7 +178,7 @@ public final class MemoryAccount {
         return !(hasLargeWaiters && isLarge(purpose, totalBytes)) && chargeIfFree(purpose, bytes, totalBytes);
     }
 
-    private boolean chargeIfFree(Purpose purpose, long bytes, long totalBytes) {
+    boolean chargeIfFree(Purpose purpose, long bytes, long totalBytes) {
         if (heapBytes == 0) return true;
         if (purpose == Purpose.NODE) return tryAdd(workBytes, bytes, 2 * reserveBytes, 1);
         if (purpose == Purpose.REQUEST) return tryAdd(workBytes, bytes, usableReserveBytes(totalBytes), 1);

@@ -47,6 +47,13 @@ public final class Reservation implements AutoCloseable {
         return taken;
     }
 
+    /// The same, ahead of the reservations that wait. For work that they may be waiting for.
+    boolean tryGrowFirst(long added) {
+        if (!account.chargeIfFree(purpose, added, bytes + added)) return false;
+        bytes += added;
+        return true;
+    }
+
     /// Blocks until it has `added` more bytes. Not for event loops.
     ///
     /// @return false after the timeout, and at once if the bytes [cannot be had][#canGrow]

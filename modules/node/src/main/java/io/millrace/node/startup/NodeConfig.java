@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.millrace.broker.BrokerContext;
+import io.millrace.client.read.WaitPermits;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.CoordinatorSettings;
@@ -47,7 +48,6 @@ public record NodeConfig(
     private static final int DEFAULT_OPEN_LOG_FILES = 2_000;
     private static final int MIN_OPEN_LOG_FILES = 100;
     private static final int MAX_OPEN_LOG_FILES = 1_000_000;
-    private static final int HTTP_REQUEST_BYTES = 32 << 10;
     private static final int MIN_HTTP_REQUESTS = 128;
     private static final int MAX_HTTP_REQUESTS = 12_000;
     private static final int MAX_IN_FLIGHT = 256;
@@ -119,8 +119,8 @@ public record NodeConfig(
     public int maxHttpRequests() {
         long maxOpenFiles = openFilesLimit();
         long heapBytes = Runtime.getRuntime().maxMemory();
-        long requests =
-                Math.min(heapBytes / 4 / HTTP_REQUEST_BYTES, maxOpenFiles == 0 ? Long.MAX_VALUE : maxOpenFiles * 3 / 5);
+        long requests = Math.min(
+                heapBytes / 4 / WaitPermits.REQUEST_BYTES, maxOpenFiles == 0 ? Long.MAX_VALUE : maxOpenFiles * 3 / 5);
         return Math.clamp(requests, MIN_HTTP_REQUESTS, MAX_HTTP_REQUESTS);
     }
 

@@ -113,15 +113,14 @@ public final class JsonSchema implements ParsedSchema {
     @Override
     public DecodedRecord decode(byte @Nullable [] restOfHeader, byte[] payload, TreeBudget budget) {
         return read(payload, budget, value -> {
-            budget.checkCopy(value); // the validator has nodes of its own
             var checked = check(value);
             return checked.equals(RecordValidator.TEXT_TOO_LONG) ? new Decoded(value) : checked;
         });
     }
 
     @Override
-    public DecodedRecord validate(byte @Nullable [] restOfHeader, byte[] payload) {
-        return read(payload, TreeBudget.UNLIMITED, this::check);
+    public DecodedRecord validate(byte @Nullable [] restOfHeader, byte[] payload, TreeBudget budget) {
+        return read(payload, budget, this::check);
     }
 
     private static DecodedRecord read(byte[] payload, TreeBudget budget, Function<JsonValue, DecodedRecord> check) {
@@ -133,6 +132,7 @@ public final class JsonSchema implements ParsedSchema {
         } catch (IllegalArgumentException e) {
             return new Mismatch("", String.valueOf(e.getMessage()));
         }
+        budget.checkCopy(value); // the validator has nodes of its own
         return check.apply(value);
     }
 

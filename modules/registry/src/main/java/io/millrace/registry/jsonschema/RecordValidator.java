@@ -29,12 +29,14 @@ import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
 import java.math.BigDecimal;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Checks JSON against a schema. It belongs to one thread at a time, because it counts the steps for a record.
 final class RecordValidator {
@@ -153,7 +155,7 @@ final class RecordValidator {
         var factory = JsonNodeFactory.instance;
         return switch (value) {
             case JsonObject(var members) -> {
-                var node = factory.objectNode();
+                var node = new ObjectNode(factory, LinkedHashMap.newLinkedHashMap(members.size()));
                 members.forEach((name, member) -> node.set(name, toNode(member)));
                 yield node;
             }
@@ -170,8 +172,9 @@ final class RecordValidator {
     }
 
     private static JsonNode toNode(BigDecimal number) {
-        return number.scale() <= 0
-                ? JsonNodeFactory.instance.numberNode(number.toBigIntegerExact())
-                : JsonNodeFactory.instance.numberNode(number);
+        var factory = JsonNodeFactory.instance;
+        if (number.scale() > 0) return factory.numberNode(number);
+        var whole = number.toBigIntegerExact();
+        return whole.bitLength() < Long.SIZE ? factory.numberNode(whole.longValue()) : factory.numberNode(whole);
     }
 }

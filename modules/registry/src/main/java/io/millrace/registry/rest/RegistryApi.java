@@ -28,6 +28,13 @@ public final class RegistryApi {
         routes.addAll(new ServerRoutes(rules, clusterId, version).routes());
     }
 
+    /// All routes, as in `GET subjects/{subject}/versions`.
+    public List<String> routes() {
+        return routes.stream()
+                .map(route -> route.method() + " " + String.join("/", route.pattern()))
+                .toList();
+    }
+
     /// @param access what the sender may do
     public RegistryReply handle(RegistryRequest request, RegistryAccess access) {
         RequestTarget target;

@@ -72,9 +72,9 @@ public record FramedPayload(SchemaId id, @Nullable ByteBuffer restOfHeader, Byte
     }
 
     /// Checks the payload with [ParsedSchema#validate]. One match is enough.
-    public DecodedRecord validate(List<ParsedSchema> schemas) {
+    public DecodedRecord validate(List<ParsedSchema> schemas, TreeBudget budget) {
         var rest = restOfHeader == null ? null : bytes(restOfHeader);
-        return firstMatch(schemas, schema -> schema.validate(rest, bytes(payload)));
+        return firstMatch(schemas, schema -> schema.validate(rest, bytes(payload), budget));
     }
 
     private static DecodedRecord firstMatch(List<ParsedSchema> schemas, Function<ParsedSchema, DecodedRecord> reader) {

@@ -66,8 +66,8 @@ public interface ParsedSchema {
     /// Decodes a key or value that is yet to be stored: what cannot be checked does not match.
     ///
     /// @param restOfHeader null if the schema id was before the payload
-    default DecodedRecord validate(byte @Nullable [] restOfHeader, byte[] payload) {
-        return restOfHeader == null ? decode(payload) : decode(restOfHeader, payload);
+    default DecodedRecord validate(byte @Nullable [] restOfHeader, byte[] payload, TreeBudget budget) {
+        return decode(restOfHeader, payload, budget);
     }
 
     /// About how much heap it keeps to check the next records, which only JSON Schema does. Any thread may ask.

@@ -83,6 +83,11 @@ public final class RecentSchemas implements SchemaWork {
         evict();
     }
 
+    /// About how much heap the remembered schemas take.
+    public long sizeBytes() {
+        return sizeBytes;
+    }
+
     private void evict() {
         while (sizeBytes > maxBytes && !schemas.isEmpty())
             sizeBytes -= schemas.pollFirstEntry().getValue().sizeBytes();

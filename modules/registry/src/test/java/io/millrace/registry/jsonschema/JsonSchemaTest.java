@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.json.JsonValues;
+import io.millrace.json.TreeBudget;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
@@ -160,7 +161,9 @@ class JsonSchemaTest {
     void aTextThatOverflowsTheStackIsRefusedButCanBeRead() {
         var schema = parse("{\"pattern\":\"^(?!x)(ab|c)*$\"}", Map.of());
         String text = '"' + "abc".repeat(300_000) + "!\"";
-        assertEquals(RecordValidator.TEXT_TOO_LONG, schema.validate(null, text.getBytes(StandardCharsets.UTF_8)));
+        assertEquals(
+                RecordValidator.TEXT_TOO_LONG,
+                schema.validate(null, text.getBytes(StandardCharsets.UTF_8), TreeBudget.UNLIMITED));
         assertEquals(RecordValidator.TEXT_TOO_LONG, schema.encode(JsonValues.parse(text)));
         assertInstanceOf(Decoded.class, schema.decode(text.getBytes(StandardCharsets.UTF_8)));
     }

@@ -22,7 +22,7 @@ public final class TopicConsumersRoute {
     private static final Logger LOG = LoggerFactory.getLogger(TopicConsumersRoute.class);
 
     /// The groups are asked in turn. After this time the others are left out, and the response says so.
-    private static final Duration MAX_TIME = Duration.ofSeconds(15);
+    private static final Duration MAX_TIME = Duration.ofSeconds(5);
 
     private record Found(List<TopicConsumer> consumers, boolean isComplete) {}
 

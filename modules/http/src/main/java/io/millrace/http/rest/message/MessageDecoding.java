@@ -1,5 +1,6 @@
 package io.millrace.http.rest.message;
 
+import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.http.rest.message.RecordDecoder.TopicMessage;
@@ -31,14 +32,14 @@ public record MessageDecoding(RecordDecoder decoder, KafkaSession client, Decodi
     }
 
     /// Decodes messages of any topics.
-    public DecodedMessages decode(List<TopicMessage> messages) throws InterruptedException {
+    public DecodedMessages decode(List<TopicMessage> messages) throws ClientException, InterruptedException {
         return new DecodedMessages(
                 messages.stream().map(TopicMessage::message).toList(),
                 decoder.decode(client, RecordPart.KEY, keys, messages),
                 decoder.decode(client, RecordPart.VALUE, values, messages));
     }
 
-    DecodedMessages decode(String topic, List<StoredMessage> messages) throws InterruptedException {
+    DecodedMessages decode(String topic, List<StoredMessage> messages) throws ClientException, InterruptedException {
         return decode(messages.stream()
                 .map(message -> new TopicMessage(topic, message))
                 .toList());

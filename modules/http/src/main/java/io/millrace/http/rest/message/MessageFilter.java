@@ -1,5 +1,6 @@
 package io.millrace.http.rest.message;
 
+import io.millrace.client.ClientException;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.json.FieldFilter;
 import java.io.IOException;
@@ -44,7 +45,8 @@ record MessageFilter(
     }
 
     /// The indexes of the messages that match, as they are stored or as they are shown.
-    BitSet select(String topic, List<StoredMessage> messages, MessageDecoding decoding) throws InterruptedException {
+    BitSet select(String topic, List<StoredMessage> messages, MessageDecoding decoding)
+            throws ClientException, InterruptedException {
         boolean readsContent = !text.isEmpty() || !key.isEmpty() || field != null;
         var decoded = readsContent ? decoding.decode(topic, messages) : null;
         var selected = new BitSet();

@@ -3,6 +3,7 @@ package io.millrace.http.rest.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.client.produce.NewMessage;
+import io.millrace.http.rest.route.BodyMemory;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.json.JsonStreams;
 import io.millrace.model.TimeText;
@@ -41,6 +42,19 @@ final class MessageParser {
             .disable(TokenStreamFactory.Feature.CHARSET_DETECTION)
             .build();
 
+    /// The objects of a message until it has its outcome, and its part of a batch beyond its key and value.
+    private static final int MESSAGE_BYTES = 360;
+
+    private static final int HEADER_BYTES = 240;
+    private static final int KEY_BYTES = 120;
+    private static final int MAX_SHORT_KEY_BYTES = 1 << 10;
+
+    /// A text that is decoded is in memory as characters, as a string and as bytes. Each of these grows in steps.
+    private static final int COPIES_OF_DECODED = 12;
+
+    /// The messages are copied into batches, and the batches into a request.
+    static final int COPIES_TO_WRITE = 2;
+
     /// Enough to recognize an encoding.
     private static final int HEAD_BYTES = 16;
 
@@ -61,39 +75,44 @@ final class MessageParser {
     record Parsed(List<NewMessage> messages, List<String> keysJson, List<String> topics, boolean isBatch) {}
 
     private final byte[] body;
+    private final BodyMemory memory;
     private final JsonParser parser;
     private final Set<SchemaPart> withSchema;
     private final List<String> keysJson = new ArrayList<>();
     private final List<String> topics = new ArrayList<>();
 
-    private MessageParser(byte[] body, Set<SchemaPart> withSchema) {
+    private MessageParser(byte[] body, Set<SchemaPart> withSchema, BodyMemory memory) {
+        this.memory = memory;
         this.withSchema = withSchema;
         this.body = body;
         this.parser = FACTORY.createParser(ObjectReadContext.empty(), body);
     }
 
     static Parsed parse(byte[] body) throws Problem {
-        return parse(body, Set.of());
+        return parse(body, Set.of(), BodyMemory.unlimited());
     }
 
     /// @param withSchema in these parts, a string keeps its quotes
-    static Parsed parse(byte[] body, Set<SchemaPart> withSchema) throws Problem {
+    static Parsed parse(byte[] body, Set<SchemaPart> withSchema, BodyMemory memory) throws Problem {
         try {
-            return new MessageParser(toPlainUtf8(body), withSchema).parse();
+            var parsed = new MessageParser(toPlainUtf8(body, memory), withSchema, memory).parse();
+            memory.add((long) COPIES_TO_WRITE * body.length);
+            return parsed;
         } catch (JacksonException e) {
             throw Problem.invalid(JsonStreams.describe(e), NO_MESSAGE);
         }
     }
 
     /// The unchanged JSON of each field of an object that has messages beside other things.
-    static Map<String, byte[]> splitFields(byte[] body, String example) throws Problem {
-        var reader = new MessageParser(toPlainUtf8(body), Set.of());
+    static Map<String, byte[]> splitFields(byte[] body, String example, BodyMemory memory) throws Problem {
+        var reader = new MessageParser(toPlainUtf8(body, memory), Set.of(), memory);
         try (var json = reader.parser) {
             if (json.nextToken() != JsonToken.START_OBJECT) throw Problem.invalid("the body is no object", example);
             var fields = new HashMap<String, byte[]>();
             for (var name = json.nextName(); name != null; name = json.nextName()) {
-                var text = reader.readValue(json.nextToken()).json(reader.body);
-                if (fields.put(name, text.getBytes(UTF_8)) != null)
+                var value = reader.readValue(json.nextToken());
+                memory.add(MESSAGE_BYTES + 2L * name.length() + value.end() - value.start());
+                if (fields.put(name, value.jsonBytes(reader.body)) != null)
                     throw Problem.invalid("the body has '%s' twice".formatted(name), example);
             }
             if (json.nextToken() != null) throw Problem.invalid("there is more after the object", example);
@@ -104,15 +123,18 @@ final class MessageParser {
     }
 
     /// A file from Windows may be in UTF-16, or begin with a byte-order mark.
-    private static byte[] toPlainUtf8(byte[] body) throws Problem {
+    private static byte[] toPlainUtf8(byte[] body, BodyMemory memory) throws Problem {
         var head = Arrays.copyOf(body, Math.min(body.length, HEAD_BYTES));
         try {
-            if (UserText.wideEncoding(head).isPresent())
+            if (UserText.wideEncoding(head).isPresent()) {
+                memory.add(COPIES_OF_DECODED / 2L * body.length);
                 return UserText.decode(body).getBytes(UTF_8);
+            }
         } catch (IOException e) {
             throw Problem.invalid("the body cannot be read: " + e.getMessage(), NO_MESSAGE);
         }
         boolean hasMark = Arrays.mismatch(head, BYTE_ORDER_MARK) == BYTE_ORDER_MARK.length;
+        if (hasMark) memory.add(body.length);
         return hasMark ? Arrays.copyOfRange(body, BYTE_ORDER_MARK.length, body.length) : body;
     }
 
@@ -128,6 +150,7 @@ final class MessageParser {
             int number = messages.size() + 1;
             if (token != JsonToken.START_OBJECT)
                 throw Problem.invalid("message %d is not a JSON object".formatted(number), NO_MESSAGE);
+            memory.add(MESSAGE_BYTES);
             try {
                 messages.add(readMessage());
             } catch (Problem problem) {
@@ -175,13 +198,49 @@ final class MessageParser {
             throw Problem.invalid("a message has no value", "\"value\": null deletes the key in a compacted topic");
         var newHeaders = new ArrayList<Header>();
         for (var header : headers) newHeaders.add(header.toHeader(areHeadersBase64));
+        if (key.content() != null) memory.add(keyBytes(key.end() - key.start()));
+        if (isBase64 || isKeyBase64) memory.add(value.end() - value.start());
         keysJson.add(key.json(body));
-        topics.add(topic);
+        topics.add(!topics.isEmpty() && topics.getLast().equals(topic) ? topics.getLast() : counted(topic));
         // Only `millrace consume --json` prints both. Its strings hold the JSON of what it has decoded.
         boolean isJsonInStrings = hasOffset && hasHeaderList;
         var keyBytes = bytesOf(SchemaPart.KEY, key, isKeyBase64, isJsonInStrings);
         var valueBytes = bytesOf(SchemaPart.VALUE, value, isBase64, isJsonInStrings);
         return new NewMessage(keyBytes, valueBytes, newHeaders, partition, timestamp);
+    }
+
+    /// A key is kept as text for the response. A long key also counts for its copies in that response.
+    private static long keyBytes(int length) {
+        return KEY_BYTES + (length > MAX_SHORT_KEY_BYTES ? COPIES_OF_DECODED / 2L : 2L) * length;
+    }
+
+    private String counted(String text) throws Problem {
+        memory.add(HEADER_BYTES + 2L * text.length());
+        return text;
+    }
+
+    private NamedValue header(String name, Value value) throws Problem {
+        memory.add(HEADER_BYTES + 4L * name.length() + 2L * (value.end() - value.start()));
+        return new NamedValue(name, value);
+    }
+
+    /// The string at the parser. Its length is known from the body, before the parser allocates its characters.
+    private String readString() throws Problem {
+        int start = (int) parser.currentTokenLocation().getByteOffset();
+        int end = start + 1;
+        while (end < body.length && body[end] != '"') end += body[end] == '\\' ? 2 : 1;
+        reserveForDecoding(end - start);
+        return parser.getString();
+    }
+
+    private String readScalar() throws Problem {
+        return parser.currentToken() == JsonToken.VALUE_STRING ? readString() : parser.getString();
+    }
+
+    /// The copies are garbage soon, apart from the result.
+    private void reserveForDecoding(int length) throws Problem {
+        memory.add(length);
+        if (!memory.reserveBeside((COPIES_OF_DECODED - 1L) * length)) throw memory.refusal();
     }
 
     private @Nullable ByteBuffer bytesOf(SchemaPart part, Value value, boolean isBase64, boolean isJsonInStrings)
@@ -211,6 +270,10 @@ final class MessageParser {
             throw Problem.invalid("a text is not in base64, although its encoding says so", "");
         }
 
+        byte[] jsonBytes(byte[] body) {
+            return content == null ? "null".getBytes(UTF_8) : Arrays.copyOfRange(body, start, end);
+        }
+
         /// As the client has sent it.
         String json(byte[] body) {
             return content == null ? "null" : new String(body, start, end - start, UTF_8);
@@ -232,7 +295,7 @@ final class MessageParser {
         if (token == JsonToken.VALUE_STRING) {
             int quote = PlainJsonText.endOf(body, start + 1);
             if (quote >= 0) return new Value(start, quote + 1, part(start + 1, quote), true);
-            var content = parser.getString();
+            var content = readString();
             requireEncodable(content);
             return new Value(start, currentEnd(), ByteBuffer.wrap(content.getBytes(UTF_8)), true);
         }
@@ -242,7 +305,9 @@ final class MessageParser {
         }
         parser.skipChildren();
         int end = currentEnd();
-        var content = PlainJsonText.isAscii(body, start, end)
+        boolean isAscii = PlainJsonText.isAscii(body, start, end);
+        if (!isAscii) reserveForDecoding(end - start);
+        var content = isAscii
                 ? part(start, end)
                 : ByteBuffer.wrap(
                         new String(body, start, end - start, UTF_8).getBytes(UTF_8)); // replaces what is invalid
@@ -251,6 +316,7 @@ final class MessageParser {
 
     private Value readBase64(JsonToken token) throws Problem {
         var text = readValue(token);
+        memory.add(text.end() - text.start());
         return new Value(text.start(), text.end(), text.bytes(true), false);
     }
 
@@ -283,11 +349,11 @@ final class MessageParser {
             requireEncodable(name);
             var first = parser.nextToken();
             if (first != JsonToken.START_ARRAY) {
-                headers.add(new NamedValue(name, readValue(first)));
+                headers.add(header(name, readValue(first)));
                 continue;
             }
             for (var each = parser.nextToken(); each != JsonToken.END_ARRAY; each = parser.nextToken())
-                headers.add(new NamedValue(name, readValue(each)));
+                headers.add(header(name, readValue(each)));
         }
         return headers;
     }
@@ -307,14 +373,14 @@ final class MessageParser {
         var value = Value.NULL;
         for (var field = parser.nextName(); field != null; field = parser.nextName()) {
             var token = parser.nextToken();
-            if (field.equals("key") && token == JsonToken.VALUE_STRING) name = parser.getString();
+            if (field.equals("key") && token == JsonToken.VALUE_STRING) name = readString();
             else if (field.equals("value")) value = readValue(token);
             else if (field.equals("valueBase64")) value = readBase64(token);
             else throw invalidHeader();
         }
         if (name == null) throw invalidHeader();
         requireEncodable(name);
-        return new NamedValue(name, value);
+        return header(name, value);
     }
 
     private static Problem invalidHeader() {
@@ -323,9 +389,9 @@ final class MessageParser {
                 "for example [{\"key\": \"region\", \"value\": \"EU\"}]");
     }
 
-    private String readTopic(JsonToken token) {
+    private String readTopic(JsonToken token) throws Problem {
         parser.skipChildren();
-        return token == JsonToken.VALUE_STRING ? parser.getString() : "";
+        return token == JsonToken.VALUE_STRING ? readString() : "";
     }
 
     private @Nullable Integer readPartition(JsonToken token) throws Problem {
@@ -339,7 +405,7 @@ final class MessageParser {
 
     private @Nullable Long readTimestamp(JsonToken token) throws Problem {
         if (token == JsonToken.VALUE_NULL) return null;
-        var text = token.isScalarValue() ? parser.getString() : "";
+        var text = token.isScalarValue() ? readScalar() : "";
         if (token == JsonToken.VALUE_NUMBER_INT && text.matches("[0-9]{1,18}")) return Long.valueOf(text);
         try {
             if (token == JsonToken.VALUE_STRING)
@@ -353,7 +419,7 @@ final class MessageParser {
 
     private boolean readEncoding(JsonToken token) throws Problem {
         if (token == JsonToken.VALUE_NULL) return false;
-        var name = token == JsonToken.VALUE_STRING ? parser.getString() : "";
+        var name = token == JsonToken.VALUE_STRING ? readString() : "";
         if (name.equals("base64")) return true;
         throw Problem.invalid("the only encoding is base64", "leave it out for text and JSON");
     }

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +34,6 @@ final class MessageSearch {
 
     /// The most that the messages of a response take, as [ReadBudget] counts; the next search finds the others.
     private static final long MAX_RESULT_COST = 4L * MAX_BYTES;
-
-    /// The searches at the same time; further ones wait. They take at most an eighth of the heap.
-    private static final Semaphore SEARCHES =
-            new Semaphore(Math.clamp(Runtime.getRuntime().maxMemory() / 8 / MAX_BYTES, 1, 100));
 
     /// How many offsets of a partition are read at a time. It doubles while a partition has nothing that matches.
     private static final int MIN_WINDOW = 100;
@@ -111,15 +106,6 @@ final class MessageSearch {
 
     /// @param max of messages
     Result run(int max) throws IOException, InterruptedException {
-        SEARCHES.acquire();
-        try {
-            return search(max);
-        } finally {
-            SEARCHES.release();
-        }
-    }
-
-    private Result search(int max) throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + MAX_DURATION.toNanos();
         while (true) {
             var next = nextScan();
@@ -158,6 +144,7 @@ final class MessageSearch {
         var reader = new TopicReader(topic, true);
         reader.seek(scan.partition, first);
         for (long position = first; position < end; ) {
+            ReadBudget.current().keep(foundBytes + bytes);
             var messages = reader.read(decoding.client(), (int) (end - position));
             var selected = filter.select(topic, messages, decoding);
             for (int i = 0; i < messages.size(); i++) {
@@ -220,6 +207,7 @@ final class MessageSearch {
         found.sort(Comparator.comparingLong(Found::rank)); // stable: a partition keeps its order
         var next = new TreeMap<Integer, Long>();
         for (var scan : scans) next.put(scan.partition, order == Order.NEWEST ? scan.end : scan.first);
+        ReadBudget.current().keep(foundBytes);
         var messages = new ArrayList<StoredMessage>();
         long cost = 0;
         for (var each : found) {
@@ -229,6 +217,7 @@ final class MessageSearch {
             else if (order == Order.NEWEST) next.merge(message.partition(), message.offset() + 1, Math::max);
             else next.merge(message.partition(), message.offset(), Math::min);
         }
+        if (messages.isEmpty()) ReadBudget.current().close(); // the request may now wait for long
         boolean isComplete = found.size() == messages.size() && scans.stream().allMatch(scan -> scan.first >= scan.end);
         var missing = new TreeSet<Integer>();
         for (var scan : scans) if (!scan.isReachable) missing.add(scan.partition);

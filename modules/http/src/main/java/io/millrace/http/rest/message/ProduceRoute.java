@@ -13,9 +13,11 @@ import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.http.rest.route.Route;
+import io.millrace.http.rest.route.StreamedBody;
 import io.millrace.json.JsonOutput;
 import io.millrace.json.JsonText;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +46,8 @@ public final class ProduceRoute implements Route {
     /// Of the name of an idempotency key.
     private static final int MAX_KEY_LENGTH = 255;
 
+    private static final int OUTCOMES_PER_PART = 1_000;
+
     private final IdempotentProducers producers = new IdempotentProducers();
     private final RecognizedBatches recognizedBatches =
             new RecognizedBatches(Runtime.getRuntime().maxMemory(), System.nanoTime());
@@ -52,6 +56,11 @@ public final class ProduceRoute implements Route {
 
     public ProduceRoute(RecordEncoder encoder) {
         this.encoder = encoder;
+    }
+
+    @Override
+    public boolean countsMemory() {
+        return true;
     }
 
     @Override
@@ -66,7 +75,7 @@ public final class ProduceRoute implements Route {
                         List.of(request.option("key").map(JsonText::quote).orElse("null")),
                         List.of(topic),
                         false)
-                : MessageParser.parse(request.body().array(), withSchema);
+                : MessageParser.parse(request.body().array(), withSchema, request.memory());
         var messages = parsed.messages();
         if (messages.isEmpty())
             return RestResponse.json(201, out -> out.startArray().endArray());
@@ -82,14 +91,40 @@ public final class ProduceRoute implements Route {
 
         boolean isComplete = outcomes.stream().allMatch(Outcome.Written.class::isInstance);
         boolean isLines = request.contentType().equals(RestResponse.JSON_LINES);
-        return RestResponse.of(isComplete ? 201 : 207, isLines ? RestResponse.JSON_LINES : RestResponse.JSON, out -> {
-            if (!isLines) out.startArray();
-            for (int i = 0; i < outcomes.size(); i++) {
-                write(topic, parsed.keysJson().get(i), outcomes.get(i), out);
+        int status = isComplete ? 201 : 207;
+        var type = isLines ? RestResponse.JSON_LINES : RestResponse.JSON;
+        var report = new Report(topic, parsed.keysJson(), outcomes, isLines);
+        return outcomes.size() <= OUTCOMES_PER_PART
+                ? RestResponse.of(status, type, out -> report.writePart(0, out))
+                : new RestResponse(status, type, Map.of(), ByteBuffer.allocate(0), report);
+    }
+
+    /// The outcomes of a batch. Their JSON can be many times larger than the request, so it is sent in parts.
+    private record Report(String topic, List<String> keysJson, List<Outcome> outcomes, boolean isLines)
+            implements StreamedBody {
+
+        void writePart(int first, JsonOutput out) {
+            int end = Math.min(outcomes.size(), first + OUTCOMES_PER_PART);
+            if (!isLines && first == 0) out.startArray();
+            for (int i = first; i < end; i++) {
+                write(topic, keysJson.get(i), outcomes.get(i), out);
                 if (isLines) out.newLine();
             }
-            if (!isLines) out.endArray();
-        });
+            if (!isLines && end == outcomes.size()) out.endArray();
+        }
+
+        @Override
+        public void writeTo(OutputStream client) throws IOException {
+            var json = new JsonOutput();
+            for (int first = 0; first < outcomes.size(); first += OUTCOMES_PER_PART) {
+                json.drainTo(client);
+                writePart(first, json);
+            }
+            (isLines ? json : json.newLine()).endTo(client);
+        }
+
+        @Override
+        public void close() {}
     }
 
     private List<Outcome> write(RestRequest request, TopicProducer producer, List<NewMessage> messages)
@@ -141,6 +176,8 @@ public final class ProduceRoute implements Route {
     /// The body is the value; key and partition are parameters, and the headers have a prefix. HTTP headers have one
     /// character for each byte, so the bytes are stored as the client has sent them.
     private static NewMessage ofBody(RestRequest request) throws Problem {
+        request.memory()
+                .add((long) MessageParser.COPIES_TO_WRITE * request.body().remaining());
         var key = request.option("key");
         var headers = new ArrayList<Header>();
         request.headersWithPrefix(HEADER_PREFIX).forEach((name, values) -> {

@@ -73,6 +73,11 @@ public final class ReadRoute implements Route {
     }
 
     @Override
+    public boolean countsMemory() {
+        return true;
+    }
+
+    @Override
     public RestResponse handle(RestRequest request) throws Problem, IOException, InterruptedException {
         var group = request.option("group_id");
         request.requireKnown(group.isPresent() ? PARAMETERS_WITH_GROUP : PARAMETERS_WITHOUT_GROUP);
@@ -146,7 +151,7 @@ public final class ReadRoute implements Route {
     }
 
     private RestResponse respond(RestRequest request, String topic, List<StoredMessage> messages, MessageSource source)
-            throws Problem, InterruptedException {
+            throws Problem, IOException, InterruptedException {
         var decoding = decoding(request);
         var decoded = decoding == null ? null : decoding.decode(topic, messages);
         return RestResponse.ofMessages(out -> {

@@ -1,5 +1,6 @@
 package io.millrace.http.rest.message;
 
+import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.registry.Decoding;
@@ -23,7 +24,9 @@ public interface RecordDecoder {
     }
 
     /// One part of each message as text, in the same order. Empty for what has no schema that the client may read,
-    /// or does not match the schema or the decoding.
+    /// or does not match the schema or the decoding, or is too large for the heap.
+    ///
+    /// @throws ClientException if other requests have the memory
     List<Optional<String>> decode(KafkaSession client, RecordPart part, Decoding decoding, List<TopicMessage> messages)
-            throws InterruptedException;
+            throws ClientException, InterruptedException;
 }

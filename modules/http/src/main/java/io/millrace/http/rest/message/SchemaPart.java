@@ -43,7 +43,8 @@ enum SchemaPart {
             throws Problem, InterruptedException {
         var subject = request.option(parameter).orElseThrow();
         var json = messages.stream().map(this::in).filter(Objects::nonNull).toList();
-        var results = encoder.encode(request.kafka(), topic, subject, json).iterator();
+        var results = encoder.encode(request.kafka(), topic, subject, json, request.memory())
+                .iterator();
         var encoded = new ArrayList<NewMessage>();
         for (var message : messages) {
             if (in(message) == null) {

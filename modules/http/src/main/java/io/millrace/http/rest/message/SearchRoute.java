@@ -69,6 +69,11 @@ public final class SearchRoute implements Route {
     }
 
     @Override
+    public boolean countsMemory() {
+        return true;
+    }
+
+    @Override
     public RestResponse handle(RestRequest request) throws Problem, IOException, InterruptedException {
         var topic = PartitionLeaders.require(request.kafka(), request.parameter("topic"));
         int max = (int) request.number("max", DEFAULT_MAX, 1, MAX_MAX);

@@ -24,13 +24,19 @@ public record TransactionRoute(RecordEncoder encoder) implements Route {
             + " \"offsets\": {\"topic\": \"orders\", \"partitions\": [{\"partition\": 0, \"offset\": 18}]}}";
 
     @Override
+    public boolean countsMemory() {
+        return true;
+    }
+
+    @Override
     public RestResponse handle(RestRequest request) throws Problem, IOException, InterruptedException {
-        var fields = MessageParser.splitFields(request.body().array(), EXAMPLE);
+        var fields = MessageParser.splitFields(request.body().array(), EXAMPLE, request.memory());
         var messages = fields.get("messages");
         var offsets = fields.get("offsets");
         if (messages == null || offsets == null || fields.size() > 2)
             throw Problem.invalid("a transaction has the fields messages and offsets, and no others", EXAMPLE);
-        var parsed = MessageParser.parse(messages, SchemaPart.of(request));
+        var parsed = MessageParser.parse(messages, SchemaPart.of(request), request.memory());
+        request.memory().addValuesOf(offsets);
         var transaction = GroupOffsetRoutes.transaction(request, offsets, byTopic(request, parsed));
         try {
             boolean isNew = transaction.run(request.kafka());

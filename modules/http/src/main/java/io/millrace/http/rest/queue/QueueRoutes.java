@@ -108,6 +108,7 @@ public final class QueueRoutes {
                 request.headers(),
                 content,
                 request.watchClient(),
-                request.sessionEnd()));
+                request.sessionEnd(),
+                request.memory()));
     }
 }

@@ -6,11 +6,10 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Semaphore;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
-/// Reads the bodies of requests, with a limit for each, and one for all together. A slow client takes only memory in
+/// Reads the bodies of requests, within a limit and the memory of the node. A slow client takes only memory in
 /// proportion to what it has sent so far. Any thread may use it.
 public final class RequestBodies {
 
@@ -24,54 +23,43 @@ public final class RequestBodies {
 
     private static final long UNKNOWN = Long.MAX_VALUE;
 
-    /// Handles a request with its body.
-    @FunctionalInterface
-    public interface Handler<T> {
-        T handle(byte[] body) throws Problem, IOException, InterruptedException;
-    }
-
     private final int maxBytes;
-    private final Semaphore permits;
 
     /// @param maxBytes of one body
-    /// @param permits  for all together, one per KiB
-    public RequestBodies(int maxBytes, Semaphore permits) {
+    public RequestBodies(int maxBytes) {
         this.maxBytes = maxBytes;
-        this.permits = permits;
     }
 
-    /// Reads the body of a request, and holds its memory until the request is handled.
-    public <T> T read(HttpExchange exchange, Handler<T> handler) throws Problem, IOException, InterruptedException {
+    /// Reads the body of a request, and adds it to `memory`.
+    public byte[] read(HttpExchange exchange, BodyMemory memory) throws Problem, IOException {
         long sentLength = lengthOf(exchange);
         if (sentLength != UNKNOWN && sentLength > maxBytes) throw tooLarge();
         boolean isCompressed = sentLength > 0 && isCompressed(exchange);
         long length = isCompressed ? UNKNOWN : sentLength;
-        int held = 0;
         try (var sent = exchange.getRequestBody();
                 var in = isCompressed ? new GZIPInputStream(sent, FIRST_BYTES) : sent) {
             var body = new byte[0];
             int size = 0;
             int read = 0;
             while (read >= 0 && size < length) {
-                if (size == body.length) {
-                    int capacity = capacityAfter(size, length);
-                    int needed = (capacity + 1023) / 1024 - held;
-                    if (!permits.tryAcquire(needed)) throw noMemory();
-                    held += needed;
-                    body = Arrays.copyOf(body, capacity);
-                }
+                if (size == body.length) body = resize(body, capacityAfter(size, length), memory);
                 read = in.read(body, size, body.length - size);
                 size += Math.max(0, read);
                 if (size > maxBytes) throw tooLarge();
             }
-            return handler.handle(size == body.length ? body : Arrays.copyOf(body, size));
+            return size == body.length ? body : resize(body, size, memory);
         } catch (ZipException | EOFException e) {
             if (!isCompressed) throw e;
             throw Problem.invalid(
                     "the body is not valid gzip", "compress it, or leave out the header Content-Encoding");
-        } finally {
-            permits.release(held);
         }
+    }
+
+    private static byte[] resize(byte[] body, int capacity, BodyMemory memory) throws Problem {
+        memory.add(capacity);
+        var resized = Arrays.copyOf(body, capacity);
+        memory.release(body.length);
+        return resized;
     }
 
     /// Some clients name their character set in this header.
@@ -107,10 +95,5 @@ public final class RequestBodies {
 
     private Problem tooLarge() {
         return Problem.of(413, "too large", "a body has at most %d MiB".formatted(maxBytes >> 20), "send less at once");
-    }
-
-    /// The refusal when the bodies of all requests are at their limit.
-    public static Problem noMemory() {
-        return Problem.of(503, "busy", "other requests take all memory for bodies", "retry later");
     }
 }

@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 /// @param body       all of it, in an array
 /// @param watchClient for a route that waits; see [ClientWatch#start]
 /// @param sessionEnd for a route that reports errors after its response has begun
+/// @param memory     has the body, and its values unless the route [counts them][Route#countsMemory]
 public record RestRequest(
         KafkaSession kafka,
         Map<String, String> parameters,
@@ -31,7 +32,8 @@ public record RestRequest(
         Headers headers,
         ByteBuffer body,
         Supplier<CompletableFuture<?>> watchClient,
-        SessionEnd sessionEnd) {
+        SessionEnd sessionEnd,
+        BodyMemory memory) {
 
     private static final Pattern DRY_RUN = Pattern.compile("\"dry_run\"\\s*+:\\s*+(?!false|null)");
 
@@ -42,7 +44,15 @@ public record RestRequest(
             Map<String, String> query,
             Headers headers,
             ByteBuffer body) {
-        this(kafka, parameters, query, headers, body, CompletableFuture::new, SessionEnd::closed);
+        this(
+                kafka,
+                parameters,
+                query,
+                headers,
+                body,
+                CompletableFuture::new,
+                SessionEnd::closed,
+                BodyMemory.unlimited());
     }
 
     /// @throws Problem when an escape sequence is invalid

@@ -21,10 +21,16 @@ public final class RouteTable {
     /// @param path       below [#PATH]; a part in braces is variable
     /// @param parts      of the path, between the slashes
     /// @param parameters the names that may stand after the `?`
-    public record Entry(String method, String path, List<String> parts, Set<String> parameters, Route route) {
+    public record Entry(
+            String method,
+            String path,
+            List<String> parts,
+            Set<String> parameters,
+            Route route,
+            ResponseSize responseSize) {
 
         public Entry(String method, String path, Set<String> parameters, Route route) {
-            this(method, path, List.of(path.split("/", -1)), parameters, route);
+            this(method, path, List.of(path.split("/", -1)), parameters, route, new ResponseSize());
         }
 
         private boolean accepts(String requested) {

@@ -54,6 +54,7 @@ public final class ReceiveRoute implements Route {
         var bytes = ShareRequest.body(request, MAX_BODY_BYTES);
         var body = RequestJson.parse(bytes.length == 0 ? NO_FIELDS : bytes, EXAMPLE, json -> read(group, json));
         boolean isDecoded = body.isDecoded() || MessageDecoding.isChosenBy(request);
+        request.memory().keep(2L * bytes.length); // the request may now wait for long
         var budget = ReadBudget.current();
         budget.skipTooLarge();
         budget.expect(ReadBudget.Use.PASS_ON);

@@ -14,6 +14,7 @@ import io.millrace.client.read.PartitionSource;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.read.TopicInMemory;
 import io.millrace.client.read.TopicReader;
+import io.millrace.client.read.WaitPermits;
 import io.millrace.http.rest.route.SessionEnd;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
@@ -25,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ final class EventStreamTest {
             (_, _, _) -> {
                 throw new UnansweredException("no connection");
             },
-            new Semaphore(10));
+            new WaitPermits(10));
 
     /// A client that goes when it has got a message.
     private static final class Client extends ByteArrayOutputStream {

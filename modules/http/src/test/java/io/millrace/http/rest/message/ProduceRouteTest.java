@@ -22,7 +22,7 @@ class ProduceRouteTest {
 
     private final OrdersLeader leader = new OrdersLeader();
     private final RouteTable.Entry route = new RouteTable.Entry(
-            "POST", "topics/{topic}/messages", ProduceRoute.PARAMETERS, new ProduceRoute((_, _, _, _) -> List.of()));
+            "POST", "topics/{topic}/messages", ProduceRoute.PARAMETERS, new ProduceRoute((_, _, _, _, _) -> List.of()));
 
     /// The message that the leader receives.
     private Record write(Map<String, String> query, Map<String, String> headers, String body) throws Exception {

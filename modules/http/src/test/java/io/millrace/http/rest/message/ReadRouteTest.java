@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.Headers;
 import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.TopicInMemory;
+import io.millrace.client.read.WaitPermits;
 import io.millrace.http.rest.group.GroupMembers;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
@@ -16,7 +17,6 @@ import io.millrace.model.metrics.MemoryAccount;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +26,7 @@ final class ReadRouteTest {
 
     /// Every value that is not empty has a schema.
     private JsonNode read(String query) throws Exception {
-        var newRecords = new NewRecords((_, _, _) -> new FetchResponseData(), new Semaphore(10));
+        var newRecords = new NewRecords((_, _, _) -> new FetchResponseData(), new WaitPermits(10));
         var route = new ReadRoute(
                 newRecords,
                 new GroupMembers(newRecords, (_, _) -> false, MemoryAccount.UNLIMITED),

@@ -11,6 +11,7 @@ import com.sun.net.httpserver.Headers;
 import io.millrace.client.ClientException;
 import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.TopicInMemory;
+import io.millrace.client.read.WaitPermits;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.json.JsonOutput;
@@ -18,14 +19,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.junit.jupiter.api.Test;
 
 final class SearchRouteTest {
 
     private static JsonNode search(TopicInMemory topic, String query) throws Exception {
-        var newRecords = new NewRecords((_, _, _) -> new FetchResponseData(), new Semaphore(10));
+        var newRecords = new NewRecords((_, _, _) -> new FetchResponseData(), new WaitPermits(10));
         var route = new SearchRoute(
                 newRecords,
                 (_, _, _, data) ->

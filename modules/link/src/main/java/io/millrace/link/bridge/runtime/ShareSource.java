@@ -2,6 +2,7 @@ package io.millrace.link.bridge.runtime;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.read.WaitPermits;
 import io.millrace.client.share.Acknowledgement;
 import io.millrace.client.share.LeasedMessage;
 import io.millrace.client.share.LeasedMessages;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +35,7 @@ final class ShareSource implements OutboundFlow.Source {
 
     private final KafkaSession kafka;
     private final String group;
-    private final ShareClient client = new ShareClient(new Semaphore(1), MemoryAccount.UNLIMITED);
+    private final ShareClient client = new ShareClient(new WaitPermits(1), MemoryAccount.UNLIMITED);
     private final Set<Receipt> held = ConcurrentHashMap.newKeySet();
     private Set<String> topics = Set.of();
 
