@@ -1,6 +1,7 @@
 package io.millrace.log;
 
 import io.millrace.disk.CheckpointFile;
+import io.millrace.disk.DiskFullException;
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.index.DerivedState;
 import io.millrace.log.producer.ProducerSnapshots;
@@ -266,7 +267,28 @@ final class BackgroundSync {
             syncedBaseOffset = Math.max(syncedBaseOffset, request.activeBaseOffset());
         } catch (TransientDiskException e) {
             partitionDir.diskSpace().onTransientFailure(e);
+            if (e instanceof DiskFullException && request.activeBaseOffset() >= 0 && syncedBaseOffset < 0)
+                findSyncedBase();
             retryLater(request);
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    /// A log that was opened on a full disk cannot be flushed, and retention is what frees space. So it may delete
+    /// the segments that an earlier flush has covered.
+    private void findSyncedBase() {
+        try {
+            var files = partitionDir.disk().list(partitionDir.path());
+            for (long base : List.copyOf(LogFileNames.offsetsOf(files, LogFileNames.LOG_SUFFIX))
+                    .reversed()) {
+                if (base > recoveryPoint || !ProducerSnapshots.syncIfValid(partitionDir, base)) continue;
+                partitionDir.disk().syncDirectory(partitionDir.path());
+                syncedBaseOffset = base;
+                return;
+            }
+        } catch (TransientDiskException e) {
+            LOG.debug("the segments of {} are looked at again with the next attempt", partitionDir.path(), e);
         } catch (IOException e) {
             fail(e);
         }

@@ -164,6 +164,32 @@ class FullDiskTest {
         }
     }
 
+    @Test
+    void deletedRecordsLeaveALogThatWasOpenedWhileNoFileCanGrow() throws IOException {
+        var rig = new LogFixture("segment.bytes", "3000");
+        rig.reserveBytes = 1 << 20;
+        append(rig.open(), 40, 200);
+        for (int i = 0; i < 3; i++) rig.work.runEverything();
+        append(rig.log(), 40, 200);
+        // a flush would have to write this epoch
+        rig.log().append(LogFixture.batch(1, 200, 1), 2);
+        rig.log().write();
+        rig.work.runCommits();
+        rig.disk.setCapacity(1);
+        rig.log().append(LogFixture.batch(1, 200, 1), 2);
+        assertThrows(DiskFullException.class, rig.log()::write);
+        rig.log().close();
+        assertInstanceOf(LogOpenResult.Ready.class, rig.openLog());
+
+        rig.log().advanceStartOffset(30);
+        for (int i = 0; i < 10; i++) {
+            rig.log().applyRetention();
+            rig.work.runEverything();
+        }
+        assertFalse(rig.disk.list(rig.dir.resolve("orders-0")).stream()
+                .anyMatch(name -> name.startsWith("00000000000000000000.log")));
+    }
+
     private static void assertDeletable(LogFixture rig, String what) throws IOException {
         rig.logDirectory().delete(LogFixture.TOPIC_ID, LogFixture.TOPIC, 0);
         for (int i = 0; i < 3; i++) rig.work.runEverything();
