@@ -18,7 +18,6 @@ import io.millrace.coordinator.group.state.RecordSizeLimits;
 import io.millrace.coordinator.group.state.ShareGroup;
 import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
 import io.millrace.coordinator.group.state.ShareGroupCommand.ShareGroupHeartbeat;
-import io.millrace.coordinator.group.state.ShareGroupMember;
 import io.millrace.coordinator.group.state.StreamsGroup;
 import io.millrace.coordinator.group.state.StreamsGroupCommand.StreamsHeartbeat;
 import io.millrace.model.metrics.ClientState;
@@ -148,11 +147,11 @@ public final class GroupMemory {
     /// @param topics null if they have not changed
     private static long addedBytes(Group group, String memberId, @Nullable Set<String> topics) {
         if (topics == null) return 0;
+        var consumer = group instanceof ConsumerGroup consumers ? consumers.member(memberId) : null;
+        var worker = group instanceof ShareGroup shares ? shares.member(memberId) : null;
         Set<String> before = Set.of();
-        if (group instanceof ConsumerGroup consumers
-                && consumers.member(memberId) instanceof ConsumerGroupMember member) before = member.topics();
-        if (group instanceof ShareGroup shares && shares.member(memberId) instanceof ShareGroupMember member)
-            before = member.topics();
+        if (consumer != null) before = consumer.topics();
+        if (worker != null) before = worker.topics();
         return RecordSizeLimits.bytes(topics) - RecordSizeLimits.bytes(before);
     }
 
