@@ -5,6 +5,7 @@ import static io.millrace.broker.access.AccessCheck.joined;
 
 import io.millrace.model.access.Operation;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.KeyedLists;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
@@ -84,7 +85,8 @@ final class OffsetChecks {
                                 // the whole group was refused
                                 if (response.errorCode() != Errors.NONE.code()) return;
                                 for (var topic : refused) {
-                                    var partitions = new OffsetDeleteResponsePartitionCollection();
+                                    var partitions = new OffsetDeleteResponsePartitionCollection(KeyedLists.capacityFor(
+                                            topic.partitions().size()));
                                     for (var partition : topic.partitions())
                                         partitions.add(new OffsetDeleteResponsePartition()
                                                 .setPartitionIndex(partition.partitionIndex())

@@ -9,6 +9,7 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.ErrorMessages;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.KeyedLists;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -49,7 +50,8 @@ final class TopicChecks {
             DeleteRecordsResponseData::new,
             (context, response, refused) -> {
                 for (var topic : refused) {
-                    var partitions = new DeleteRecordsPartitionResultCollection();
+                    var partitions = new DeleteRecordsPartitionResultCollection(
+                            KeyedLists.capacityFor(topic.partitions().size()));
                     for (var partition : topic.partitions())
                         partitions.add(new DeleteRecordsPartitionResult()
                                 .setPartitionIndex(partition.partitionIndex())

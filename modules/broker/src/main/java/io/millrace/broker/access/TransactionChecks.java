@@ -12,6 +12,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.KeyedLists;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
@@ -101,7 +102,7 @@ final class TransactionChecks {
         if (code != Errors.NONE) return AccessCheck.refuse(context, code);
         var topics = request.v3AndBelowTopics();
         if (topics.stream().allMatch(topic -> mayWrite(context, topic))) return handler.handle(context, request);
-        var results = new AddPartitionsToTxnTopicResultCollection();
+        var results = new AddPartitionsToTxnTopicResultCollection(KeyedLists.capacityFor(topics.size()));
         for (var topic : topics) results.add(notAdded(context, topic));
         return Promise.completed(new AddPartitionsToTxnResponseData().setResultsByTopicV3AndBelow(results));
     }
@@ -113,7 +114,8 @@ final class TransactionChecks {
 
     private static AddPartitionsToTxnTopicResult notAdded(RequestContext context, AddPartitionsToTxnTopic topic) {
         var existing = context.image().topic(topic.name());
-        var partitions = new AddPartitionsToTxnPartitionResultCollection();
+        var partitions = new AddPartitionsToTxnPartitionResultCollection(
+                KeyedLists.capacityFor(topic.partitions().size()));
         for (int index : topic.partitions()) {
             boolean exists = existing.flatMap(found -> found.partition(index)).isPresent();
             Errors code;

@@ -18,6 +18,7 @@ import io.millrace.request.LeaderHints;
 import io.millrace.request.PartitionLookup;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
+import io.millrace.wire.KeyedLists;
 import io.millrace.wire.MetadataIndexField;
 import io.millrace.wire.OriginalTimestampField;
 import io.millrace.wire.PrivateTag;
@@ -347,7 +348,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
     /// @param results a result for each of the batches
     private static ProduceResponseData response(
             RequestContext context, List<PartitionBatch> batches, List<AppendResult> results) {
-        var topics = new TopicProduceResponseCollection();
+        var topics = new TopicProduceResponseCollection(KeyedLists.capacityFor(batches.size()));
         var hints = new LeaderHints(context, FIRST_VERSION_WITH_LEADERS);
         boolean anyRefused = false;
         for (int i = 0; i < batches.size(); i++) {

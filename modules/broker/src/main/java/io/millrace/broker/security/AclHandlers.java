@@ -48,6 +48,12 @@ public final class AclHandlers {
             "Nobody could change users and ACLs afterwards: give another user that permission first, or confirm it with "
                     + "the option --last-administrator of 'millrace acl'";
 
+    /// For each filter without a resource and a principal, the controller looks at all ACLs.
+    private static final int MAX_BROAD_FILTERS = 100;
+
+    private static final String TOO_MANY_BROAD_FILTERS = "More than " + MAX_BROAD_FILTERS
+            + " filters name neither a resource nor a principal: send fewer at a time.";
+
     private final AccessPolicy policy;
     private final LastAdministratorCheck lastAdministrator;
     private final Quorum quorum;
@@ -157,6 +163,11 @@ public final class AclHandlers {
         }
         if (filters.size() < count)
             return Promise.completed(refusedDeletion(context, count, Errors.INVALID_REQUEST, AclFields.UNKNOWN_VALUE));
+        if (filters.stream()
+                        .filter(filter -> filter.name() == null && filter.principal() == null)
+                        .count()
+                > MAX_BROAD_FILTERS)
+            return Promise.completed(refusedDeletion(context, count, Errors.INVALID_REQUEST, TOO_MANY_BROAD_FILTERS));
         if (!LastAdministratorField.isIn(request) && lastAdministrator.isAllowedBy(context.image(), filters))
             return Promise.completed(refusedDeletion(context, count, Errors.POLICY_VIOLATION, LAST_ADMINISTRATOR));
         return quorum.submit(new DeleteAcls(filters), context.shard().loop(), context.requester())

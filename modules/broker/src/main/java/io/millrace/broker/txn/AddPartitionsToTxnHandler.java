@@ -14,7 +14,11 @@ import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.wire.KeyedLists;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -25,7 +29,9 @@ import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitio
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResultCollection;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResultCollection;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResultCollection;
 import org.apache.kafka.common.protocol.Errors;
@@ -62,11 +68,9 @@ public final class AddPartitionsToTxnHandler
                                 .setTransactionalId(transaction.transactionalId())
                                 .setTopicResults(topicResults(context, codes))))
                 .toList();
-        return Promise.allOf(results).map(all -> {
-            var response = new AddPartitionsToTxnResponseData();
-            all.forEach(response.resultsByTransaction()::add);
-            return response;
-        });
+        return Promise.allOf(results)
+                .map(all -> new AddPartitionsToTxnResponseData()
+                        .setResultsByTransaction(KeyedLists.of(all, AddPartitionsToTxnResultCollection::new)));
     }
 
     private Promise<SortedMap<TxnPartition, Errors>> errorCodes(
@@ -147,19 +151,16 @@ public final class AddPartitionsToTxnHandler
 
     private static AddPartitionsToTxnTopicResultCollection topicResults(
             RequestContext context, SortedMap<TxnPartition, Errors> codes) {
-        var topics = new AddPartitionsToTxnTopicResultCollection();
-        codes.forEach((partition, code) -> {
-            var topic = topics.find(partition.topic());
-            if (topic == null) {
-                topic = new AddPartitionsToTxnTopicResult().setName(partition.topic());
-                topics.add(topic);
-            }
-            topic.resultsByPartition()
-                    .add(new AddPartitionsToTxnPartitionResult()
-                            .setPartitionIndex(partition.partition())
-                            .setPartitionErrorCode(
-                                    TxnErrorMapping.toClientCode(context, code, FIRST_VERSION_WITH_PRODUCER_FENCED)));
-        });
+        var byTopic = new LinkedHashMap<String, List<AddPartitionsToTxnPartitionResult>>();
+        codes.forEach((partition, code) -> byTopic.computeIfAbsent(partition.topic(), _ -> new ArrayList<>())
+                .add(new AddPartitionsToTxnPartitionResult()
+                        .setPartitionIndex(partition.partition())
+                        .setPartitionErrorCode(
+                                TxnErrorMapping.toClientCode(context, code, FIRST_VERSION_WITH_PRODUCER_FENCED))));
+        var topics = new AddPartitionsToTxnTopicResultCollection(KeyedLists.capacityFor(byTopic.size()));
+        byTopic.forEach((name, results) -> topics.add(new AddPartitionsToTxnTopicResult()
+                .setName(name)
+                .setResultsByPartition(KeyedLists.of(results, AddPartitionsToTxnPartitionResultCollection::new))));
         return topics;
     }
 }

@@ -19,6 +19,7 @@ import io.millrace.request.ConcurrencyLimiter;
 import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.wire.KeyedLists;
 import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterSh
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopicCollection;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -101,11 +103,9 @@ public final class AlterShareGroupOffsetsHandler
         var limiter = new ConcurrencyLimiter(MAX_RESETS_AT_A_TIME);
         var topics = new ArrayList<Promise<AlterShareGroupOffsetsResponseTopic>>();
         for (var topic : request.topics()) topics.add(reset(context, request.groupId(), topic, limiter));
-        return Promise.allOf(topics).map(all -> {
-            var response = new AlterShareGroupOffsetsResponseData();
-            response.responses().addAll(all);
-            return response;
-        });
+        return Promise.allOf(topics)
+                .map(all -> new AlterShareGroupOffsetsResponseData()
+                        .setResponses(KeyedLists.of(all, AlterShareGroupOffsetsResponseTopicCollection::new)));
     }
 
     private Promise<AlterShareGroupOffsetsResponseTopic> reset(

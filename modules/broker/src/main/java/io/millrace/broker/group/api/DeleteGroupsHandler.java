@@ -8,9 +8,11 @@ import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.wire.KeyedLists;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
 
 /// DeleteGroups, versions 0 to 3. A group that the request lists twice is deleted once.
 public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
@@ -28,11 +30,9 @@ public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequest
                 .map(group -> workers.submitIfNone(context.shard(), group, token -> new Delete(token, group))
                         .map(result -> result(context, group, result)))
                 .toList();
-        return Promise.allOf(deleted).map(results -> {
-            var response = new DeleteGroupsResponseData();
-            response.results().addAll(results);
-            return response;
-        });
+        return Promise.allOf(deleted)
+                .map(results -> new DeleteGroupsResponseData()
+                        .setResults(KeyedLists.of(results, DeletableGroupResultCollection::new)));
     }
 
     private static DeletableGroupResult result(RequestContext context, String group, GroupResponse result) {
