@@ -34,6 +34,9 @@ final class LargeOperations {
 
     private static final int MAX_TEXT_CHARS = 100 << 20;
 
+    /// Null mostly asks for everything.
+    private static final String WITH_NULLS = " DISTINCT with nulls";
+
     /// Separators, for the operations whose contents are text.
     private static final byte[] FILLINGS = {',', '\t'};
 
@@ -82,6 +85,9 @@ final class LargeOperations {
                 if (elements != Elements.REPEATED || List.class.isAssignableFrom(raw))
                     requests.add(request(" " + elements, path, elements, LargeRequest.MAX_ELEMENTS));
             }
+            var plain = request("", path, Elements.DISTINCT, LargeRequest.MAX_ELEMENTS);
+            var withNulls = request(WITH_NULLS, path, Elements.DISTINCT, LargeRequest.MAX_ELEMENTS);
+            if (!withNulls.body().apply(1).equals(plain.body().apply(1))) requests.add(withNulls);
             var types = collection.getActualTypeArguments();
             for (int i = 0; i < types.length; i++)
                 addRequests(path + "[" + i + "]", types[i], first(value, i), requests);
@@ -95,7 +101,8 @@ final class LargeOperations {
         var api = sample.operation().carrier();
         short version = api.latestVersion();
         IntFunction<ByteBuffer> body = size -> {
-            var question = new Filler(path, elements, size).value("question", questionType(), sample.question(), 0);
+            var question = new Filler(path, elements, size, how.equals(WITH_NULLS))
+                    .value("question", questionType(), sample.question(), 0);
             return MessageUtil.toByteBufferAccessor(sample.requestFor(question), version)
                     .buffer();
         };
@@ -136,9 +143,11 @@ final class LargeOperations {
         private final String large;
         private final Elements elements;
         private final int size;
+        private final boolean hasNulls;
         private final Map<Class<?>, RecordComponent[]> parts = new LinkedHashMap<>();
 
-        Filler(String large, Elements elements, int size) {
+        Filler(String large, Elements elements, int size, boolean hasNulls) {
+            this.hasNulls = hasNulls;
             this.large = large;
             this.elements = elements;
             this.size = size;
@@ -210,8 +219,11 @@ final class LargeOperations {
                 var part = components[i];
                 var inner = path + "." + part.getName();
                 var before = partOf(original, part);
-                boolean staysNull = original != null && before == null && !large.startsWith(inner);
-                if (!staysNull) values[i] = value(inner, part.getGenericType(), before, number);
+                boolean mayBeNull = hasNulls
+                        ? part.getAnnotatedType().isAnnotationPresent(Nullable.class)
+                        : original != null && before == null;
+                if (!mayBeNull || large.startsWith(inner))
+                    values[i] = value(inner, part.getGenericType(), before, number);
             }
             try {
                 var types = Arrays.stream(components).map(RecordComponent::getType);

@@ -36,6 +36,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -208,29 +209,45 @@ class LargeRequestScenario {
         var outcome = new AtomicReference<>(CLOSED);
         int largest = largestSize(request);
         for (int size = largest; size > 0 && outcome.get().equals(CLOSED); size /= size == largest ? 3 : 12) {
-            var body = request.body().apply(size);
+            var body = bodyOf(request, size);
+            if (body == null) continue;
             var what = "%s, version %d, size %d".formatted(request, request.version(), size);
             boolean isFine = node.strain(what, () -> {
                 outcome.set(exchange(request, body));
                 return outcome.get();
             });
             if (!isFine) return;
-            if (isMalformed(request, body)
-                    && !isMalformed(request, request.body().apply(1))) outcome.set(CLOSED);
+            if (isMalformed(request, body) && size > 40) outcome.set(CLOSED);
         }
     }
 
+    /// Null if the encoder of a private operation refuses that size, as it does for a name in the carrier.
+    private static @Nullable ByteBuffer bodyOf(LargeRequest request, int size) {
+        try {
+            return request.body().apply(size);
+        } catch (RuntimeException e) {
+            if (!isOperation(request)) throw e;
+            System.out.printf("%s, size %d: cannot be encoded []%n", request, size);
+            return null;
+        }
+    }
+
+    /// The name of a private operation is that of its tag.
+    private static boolean isOperation(LargeRequest request) {
+        return request.name().matches("[A-Z_]+ .*");
+    }
+
     private static boolean isMalformed(LargeRequest request, ByteBuffer body) {
-        // the name of a private operation is that of its tag
-        if (!request.name().matches("[A-Z_]+ .*")) return false;
-        return !decode(request, parse(request, body).message(), new DecodedSize(Long.MAX_VALUE));
+        return isOperation(request)
+                && !decode(request, parse(request, body).message(), new DecodedSize(Long.MAX_VALUE));
     }
 
     /// The estimate grows in proportion to the size.
     private int largestSize(LargeRequest request) {
         if (request.maxSize() == 1) return 1;
-        var small = request.body().apply(20);
-        var large = request.body().apply(40);
+        var small = bodyOf(request, 20);
+        var large = bodyOf(request, 40);
+        if (small == null || large == null) return 1;
         double heapBytes = Math.max(1, (heapBytes(request, large) - heapBytes(request, small)) / 20.0);
         double frameBytes = Math.max(1, (large.remaining() - small.remaining()) / 20.0);
         // names grow with their numbers

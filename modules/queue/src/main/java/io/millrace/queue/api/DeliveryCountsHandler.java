@@ -9,6 +9,7 @@ import io.millrace.queue.delivery.PartitionDeliveries;
 import io.millrace.queue.delivery.ShareDeliveries;
 import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
+import io.millrace.request.IncrementalAnswer;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.operation.DeliveryCountsOperation;
@@ -39,7 +40,16 @@ public final class DeliveryCountsHandler {
 
     public Promise<Reply<List<DescribeShareGroupOffsetsResponseGroup>>> answer(
             RequestContext context, List<DescribeShareGroupOffsetsRequestGroup> groups) {
-        return Promise.allOf(groups, group -> describe(context, group)).map(Reply::of);
+        return IncrementalAnswer.of(
+                        context,
+                        groups,
+                        DescribeShareGroupOffsetsRequestGroup::groupId,
+                        group -> describe(context, group),
+                        group -> new DescribeShareGroupOffsetsResponseGroup()
+                                .setGroupId(group.groupId())
+                                .setErrorCode(context.countError(Errors.COORDINATOR_LOAD_IN_PROGRESS)
+                                        .code()))
+                .map(Reply::of);
     }
 
     private Promise<DescribeShareGroupOffsetsResponseGroup> describe(

@@ -17,10 +17,13 @@ import io.millrace.wire.operation.Reply;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Tells other nodes how far the groups of this node have consumed topics.
 public final class GroupPositionsHandler {
+
+    private static final int MAX_UNKNOWN_PARTITIONS = 500;
 
     /// Asks the group coordinators of this node.
     @FunctionalInterface
@@ -42,11 +45,25 @@ public final class GroupPositionsHandler {
 
     public Promise<Reply<GroupPositions>> answer(RequestContext context, GroupPositionsOperation.Question question) {
         var queries = question.queries();
+        if (queries.stream().anyMatch(query -> hasTooManyPartitions(context.image(), query)))
+            return Promise.completed(Reply.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, ""));
         return coordinators
                 .findPositions(
                         context.shard(), question.skipsHidden() ? skippingHidden(context.image(), queries) : queries)
                 .flatMap(responses -> positions(context.shard(), queries, responses))
                 .map(Reply::of);
+    }
+
+    /// The work for all groups is their number times that of the partitions. If the sender knows more partitions
+    /// than this node yet, it asks again later.
+    private static boolean hasTooManyPartitions(ClusterImage image, PositionQuery query) {
+        int asked = query.topic().partitions().size();
+        return query.group() == null
+                && asked > MAX_UNKNOWN_PARTITIONS
+                && asked
+                        > image.readableTopic(query.topic().topicId())
+                                .map(topic -> topic.partitions().size())
+                                .orElse(0);
     }
 
     /// A member may not have fetched the offsets that have nothing to read yet. Only in a view does it go on after

@@ -4,6 +4,7 @@ import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCommand.FindPositions;
+import io.millrace.coordinator.group.state.GroupCommand.PositionQuery;
 import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.FoundPositions;
@@ -31,11 +32,14 @@ public final class GroupPositionRules {
     public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
             Map<String, Group> groups, FindPositions find) {
         var searches = new ArrayList<Search>();
+        var byQuery = new HashMap<PositionQuery, Search>();
         var ofAllGroups = new HashMap<String, Search>();
         var ofAllShareGroups = new HashMap<Uuid, Search>();
         for (var query : find.queries()) {
             var search = new Search(query.topic(), query.skipsEmptyRange());
-            searches.add(search);
+            var earlier = byQuery.putIfAbsent(query, search);
+            searches.add(earlier == null ? search : earlier);
+            if (earlier != null) continue;
             if (query.group() == null) {
                 ofAllGroups.put(query.topic().topic(), search);
                 ofAllShareGroups.put(query.topic().topicId(), search);
