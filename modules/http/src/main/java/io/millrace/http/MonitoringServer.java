@@ -1,6 +1,7 @@
 package io.millrace.http;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.millrace.client.read.WorkMemory;
 import io.millrace.http.rest.RestApi;
 import io.millrace.http.rest.route.RouteTable;
 import io.millrace.http.rest.security.BrowserRequests;
@@ -9,7 +10,6 @@ import io.millrace.http.server.HttpListener;
 import io.millrace.http.server.ServerTls;
 import io.millrace.http.sso.SingleSignOn;
 import io.millrace.http.sso.SingleSignOnApi;
-import io.millrace.model.metrics.WorkMemory;
 import io.millrace.model.system.Interruptions;
 import java.io.IOException;
 import java.net.BindException;

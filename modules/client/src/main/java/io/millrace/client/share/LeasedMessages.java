@@ -3,7 +3,7 @@ package io.millrace.client.share;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.read.ReadBudget;
-import io.millrace.model.metrics.WorkMemory;
+import io.millrace.client.read.WorkMemory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

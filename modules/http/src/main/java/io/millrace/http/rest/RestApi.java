@@ -311,7 +311,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
 
     /// Requests that do not wait for messages end soon, so their threads are not charged.
     private boolean hasHeapForRequest() {
-        long running = maxRequests - requestPermits.availablePermits() - waitPermits.waiting();
+        long running = (long) maxRequests - requestPermits.availablePermits() - waitPermits.waiting();
         return running < MIN_RUNNING || !account.isFullWith(running * WaitPermits.REQUEST_BYTES);
     }
 

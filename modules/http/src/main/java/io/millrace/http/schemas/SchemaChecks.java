@@ -1,9 +1,9 @@
 package io.millrace.http.schemas;
 
+import io.millrace.client.read.WorkMemory;
+import io.millrace.client.read.WorkMemory.Result;
 import io.millrace.http.schemas.SchemaStore.Lookup;
 import io.millrace.json.TreeBudget;
-import io.millrace.model.metrics.WorkMemory;
-import io.millrace.model.metrics.WorkMemory.Result;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordSchemas;
 import io.millrace.registry.SchemaQuery;

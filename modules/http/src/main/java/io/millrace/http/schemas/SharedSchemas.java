@@ -1,8 +1,8 @@
 package io.millrace.http.schemas;
 
+import io.millrace.client.read.WorkMemory;
+import io.millrace.client.read.WorkMemory.Result;
 import io.millrace.model.metrics.MemoryAccount;
-import io.millrace.model.metrics.WorkMemory;
-import io.millrace.model.metrics.WorkMemory.Result;
 import io.millrace.registry.schema.ParseResult;
 import io.millrace.registry.schema.ParseResult.Parsed;
 import io.millrace.registry.schema.ParsedSchema;

@@ -109,8 +109,9 @@ public final class MemoryAccount {
         return bytes - bytes / OPTIONAL_DIVISOR;
     }
 
-    /// What the state leaves of the account beyond the memory for work. See [WorkMemory].
-    long spareBytes() {
+    /// What the state leaves of the account beyond the memory for work. Only work that has the largest
+    /// possible reservation may use it.
+    public long spareBytes() {
         long stateBytes = stateBytes();
         return Math.max(0, percentOfHeap(MAX_TOTAL_PERCENT) - stateBytes - workLimitBytes(stateBytes));
     }

@@ -48,7 +48,7 @@ public final class Reservation implements AutoCloseable {
     }
 
     /// The same, ahead of the reservations that wait. For work that they may be waiting for.
-    boolean tryGrowFirst(long added) {
+    public boolean tryGrowFirst(long added) {
         if (!account.chargeIfFree(purpose, added, bytes + added)) return false;
         bytes += added;
         return true;

@@ -1,13 +1,12 @@
 package io.millrace.registry.avro;
 
 import io.millrace.registry.schema.ParsedSchema;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.avro.Schema;
-import org.apache.avro.Schema.Type;
 import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.SchemaCompatibility.Incompatibility;
 
@@ -24,17 +23,21 @@ final class AvroCompatibility {
     private static final int NAMES_PER_COMPARISON = 32;
 
     /// The other types that a type can read.
-    private static final Map<Type, Set<Type>> PROMOTIONS = Map.of(
-            Type.LONG, Set.of(Type.INT),
-            Type.FLOAT, Set.of(Type.INT, Type.LONG),
-            Type.DOUBLE, Set.of(Type.INT, Type.LONG, Type.FLOAT),
-            Type.BYTES, Set.of(Type.STRING),
-            Type.STRING, Set.of(Type.BYTES));
+    private static final Map<Schema.Type, Set<Schema.Type>> PROMOTIONS = Map.of(
+            Schema.Type.LONG, Set.of(Schema.Type.INT),
+            Schema.Type.FLOAT, Set.of(Schema.Type.INT, Schema.Type.LONG),
+            Schema.Type.DOUBLE, Set.of(Schema.Type.INT, Schema.Type.LONG, Schema.Type.FLOAT),
+            Schema.Type.BYTES, Set.of(Schema.Type.STRING),
+            Schema.Type.STRING, Set.of(Schema.Type.BYTES));
 
-    private static final Set<Type> NAMED = Set.of(Type.RECORD, Type.ENUM, Type.FIXED);
+    private static final Set<Schema.Type> NAMED = Set.of(Schema.Type.RECORD, Schema.Type.ENUM, Schema.Type.FIXED);
 
-    /// By reader and writer. A pair that is being compared has no obstacles, which ends the recursion of a type.
-    private final Map<Schema, Map<Schema, List<String>>> known = new IdentityHashMap<>();
+    /// The full names of two types.
+    private record Pair(String reader, String writer) {}
+
+    /// Only named types can be shared. A pair that is being compared has no obstacles, which ends the recursion of
+    /// a type.
+    private final Map<Pair, List<String>> known = new HashMap<>();
 
     private int comparisons;
 
@@ -55,15 +58,16 @@ final class AvroCompatibility {
 
     /// @param path of the reader's type, as a JSON pointer
     private List<String> compare(Schema reader, Schema writer, String path) {
-        var ofReader = known.computeIfAbsent(reader, _ -> new IdentityHashMap<>(2));
-        var earlier = ofReader.get(writer);
+        var pair = new Pair(reader.getFullName(), writer.getFullName());
+        boolean isNamed = NAMED.contains(reader.getType()) && NAMED.contains(writer.getType());
+        var earlier = isNamed ? known.get(pair) : null;
         if (earlier != null) return earlier;
         if (++comparisons > MAX_COMPARISONS) return List.of();
-        ofReader.put(writer, List.of());
+        if (isNamed) known.put(pair, List.of());
         var found = new LinkedHashSet<String>();
         addObstacles(reader, writer, path, found);
         var obstacles = found.stream().limit(ParsedSchema.MAX_OBSTACLES).toList();
-        ofReader.put(writer, obstacles);
+        if (isNamed) known.put(pair, obstacles);
         return obstacles;
     }
 
@@ -78,12 +82,12 @@ final class AvroCompatibility {
             if (!PROMOTIONS.getOrDefault(type, Set.of()).contains(writer.getType()))
                 found.add("TYPE_MISMATCH at %s: reader type: %s not compatible with writer type: %s"
                         .formatted(path.isEmpty() ? "/" : path, type, writer.getType()));
-        } else if (type == Type.ARRAY)
+        } else if (type == Schema.Type.ARRAY)
             found.addAll(compare(reader.getElementType(), writer.getElementType(), path + "/items"));
-        else if (type == Type.MAP)
+        else if (type == Schema.Type.MAP)
             found.addAll(compare(reader.getValueType(), writer.getValueType(), path + "/values"));
-        else if (type == Type.RECORD) addOfRecord(reader, writer, path, found);
-        else if (type == Type.ENUM || type == Type.FIXED) addOfLibrary(reader, writer, path, found);
+        else if (type == Schema.Type.RECORD) addOfRecord(reader, writer, path, found);
+        else if (type == Schema.Type.ENUM || type == Schema.Type.FIXED) addOfLibrary(reader, writer, path, found);
     }
 
     /// Spares a union of many named types the comparison of each with each.

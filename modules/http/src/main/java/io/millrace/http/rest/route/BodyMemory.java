@@ -1,9 +1,9 @@
 package io.millrace.http.rest.route;
 
 import io.millrace.client.Failure;
+import io.millrace.client.read.WorkMemory;
+import io.millrace.client.read.WorkMemory.Result;
 import io.millrace.model.metrics.MemoryAccount;
-import io.millrace.model.metrics.WorkMemory;
-import io.millrace.model.metrics.WorkMemory.Result;
 
 /// What one request has taken from the node's [MemoryAccount] for its body, for the objects that are made of it,
 /// and for its response. One thread at a time uses it.

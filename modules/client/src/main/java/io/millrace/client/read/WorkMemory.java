@@ -1,6 +1,8 @@
-package io.millrace.model.metrics;
+package io.millrace.client.read;
 
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.MemoryAccount.Purpose;
+import io.millrace.model.metrics.Reservation;
 import java.time.Duration;
 
 /// The memory of work on a thread that may block, and that learns step by step how much it needs: an HTTP request,

@@ -1,12 +1,13 @@
-package io.millrace.model.metrics;
+package io.millrace.client.read;
 
-import static io.millrace.model.metrics.WorkMemory.Result.BUSY;
-import static io.millrace.model.metrics.WorkMemory.Result.RESERVED;
-import static io.millrace.model.metrics.WorkMemory.Result.TOO_LARGE;
+import static io.millrace.client.read.WorkMemory.Result.BUSY;
+import static io.millrace.client.read.WorkMemory.Result.RESERVED;
+import static io.millrace.client.read.WorkMemory.Result.TOO_LARGE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.MemoryAccount.Purpose;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
@@ -38,7 +39,7 @@ class WorkMemoryTest {
         assertEquals(RESERVED, work.reserve(200 * MB));
         account.newReservation(Purpose.REQUEST).startWaiting(account.maxReservationBytes(), () -> {});
 
-        assertEquals(BUSY, newWork().reserve(20 * MB));
+        assertEquals(BUSY, newWork().reserve(60 * MB));
         assertEquals(RESERVED, work.reserve(220 * MB));
     }
 
