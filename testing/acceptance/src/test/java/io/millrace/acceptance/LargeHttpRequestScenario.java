@@ -95,7 +95,7 @@ class LargeHttpRequestScenario {
     private static List<Request> inOrder(List<Request> requests) {
         var methods = List.of("GET", "POST", "PATCH", "PUT", "DELETE");
         return requests.stream()
-                .sorted(Comparator.comparing(request -> methods.indexOf(request.method())))
+                .sorted(Comparator.comparingInt(request -> methods.indexOf(request.method())))
                 .toList();
     }
 

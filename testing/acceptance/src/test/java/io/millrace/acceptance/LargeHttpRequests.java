@@ -80,7 +80,7 @@ final class LargeHttpRequests {
     }
 
     private final JsonNode description;
-    private final Map<JsonNode, Map<String, JsonNode>> propertiesBySchema = new IdentityHashMap<>();
+    private final IdentityHashMap<JsonNode, Map<String, JsonNode>> propertiesBySchema = new IdentityHashMap<>();
     private final List<Request> requests = new ArrayList<>();
     private int names;
 

@@ -225,13 +225,14 @@ class LargeMessageScenario {
     @Test
     void moreLongPollsThanTheLimitWaitOrAreRefusedWithAStatus() throws Exception {
         var name = TestTopics.create(node, "quiet", 1);
-        var poll = "GET /api/v1/topics/%s/messages?offset=0&timeout=120000 HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
+        var poll = "GET /api/v1/topics/%s/messages?offset=0&timeout=120000 HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"
+                .formatted(name);
         var clients = new ArrayList<Socket>();
         try {
             for (int i = 0; i < 2_400; i++) {
                 clients.add(new Socket(
                         InetAddress.getLoopbackAddress(), node.httpUri("/").getPort()));
-                clients.getLast().getOutputStream().write(poll.formatted(name).getBytes(StandardCharsets.UTF_8));
+                clients.getLast().getOutputStream().write(poll.getBytes(StandardCharsets.UTF_8));
             }
             try (var probe = HttpClient.newHttpClient()) {
                 var live = HttpRequest.newBuilder(node.httpUri("/health/live")).build();
