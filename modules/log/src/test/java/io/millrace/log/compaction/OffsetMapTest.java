@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Seeds;
+import io.millrace.model.metrics.MemoryAccount;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -15,6 +16,18 @@ class OffsetMapTest {
 
     private static ByteBuffer key(long number) {
         return ByteBuffer.allocate(8).putLong(0, number);
+    }
+
+    @Test
+    void aMapIsSmallerWhileMemoryIsShort() {
+        var account = new MemoryAccount(100 << 20);
+        account.track(() -> 75 << 20);
+        var memory = account.newReservation(MemoryAccount.Purpose.REQUEST);
+        var map = OffsetMap.within(memory, 32 << 20, 0.9, Long.MAX_VALUE);
+        long keys = 0;
+        while (map.put(key(keys), keys)) keys++;
+        assertEquals(8, Math.ceilDiv(memory.bytes(), 1 << 20));
+        assertEquals(0.9 * memory.bytes() / OffsetMap.SLOT_BYTES, (double) keys, 100);
     }
 
     @Test

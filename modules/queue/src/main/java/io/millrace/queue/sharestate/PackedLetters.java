@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Compresses a large dead letter while its record is being read, which one thread at a time does. Only the
+/// Compresses a large dead letter while its record is being read, and has a reservation. Only the
 /// compressed batch stays in memory until it is written.
 ///
 /// A packed dead letter has that batch as its value. Unlike any other dead letter, it has no headers.

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.metrics.MemoryAccount;
+import io.millrace.model.metrics.NoMemoryException;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.LogRecord;
@@ -49,6 +51,23 @@ class KafkaRecordReaderTest {
             assertEquals(1, seen.getLast().offset());
             assertEquals(6, seen.getLast().timestampMs());
         }
+    }
+
+    @Test
+    void aLargeRecordIsReservedWhileItIsVisitedAndNotReadWithoutMemory() throws Exception {
+        var large = new SimpleRecord(5, null, new byte[5_000_000]);
+        var sent = batch(
+                MemoryRecords.withRecords(Compression.gzip().build(), large).buffer());
+        var memory = new MemoryAccount(100_000_000);
+        var charging = new KafkaRecordReader(() -> Integer.MAX_VALUE, memory);
+        var reserved = new ArrayList<Long>();
+        charging.read(sent, _ -> reserved.add(memory.workBytes() / 1_000_000));
+        assertEquals(List.of(5L), reserved);
+        assertEquals(0, memory.workBytes());
+
+        memory.track(() -> 80_000_000);
+        assertTrue(assertThrows(NoMemoryException.class, () -> charging.read(sent, _ -> {}))
+                .isLasting());
     }
 
     @Test
