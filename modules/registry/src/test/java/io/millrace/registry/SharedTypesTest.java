@@ -81,6 +81,16 @@ class SharedTypesTest {
         assertTrue(!obstacles.isEmpty() && obstacles.size() < 1_000, "obstacles: " + obstacles.size());
     }
 
+    @Test
+    void aProtobufFileWithAHundredThousandTypesIsRefused() {
+        var text = new StringBuilder();
+        for (int i = 0; i < 100_000; i++) text.append("message M").append(i).append(" {}");
+        var result = RecentSchemas.parseNow(SchemaType.PROTOBUF, new SchemaSource(text.toString(), Map.of(), true));
+
+        var reason = assertInstanceOf(ParseResult.Invalid.class, result).reason();
+        assertTrue(reason.contains("more than 20000 types"), reason);
+    }
+
     private static String ring(int first, int second) {
         int count = 400;
         var text = new StringBuilder("syntax = \"proto3\";");

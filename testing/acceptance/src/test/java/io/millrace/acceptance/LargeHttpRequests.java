@@ -167,7 +167,7 @@ final class LargeHttpRequests {
             return List.of(new Growing(name, _ -> schema.path("maximum").asText("1000000")));
         if (schema.has("enum") || !(schema.isMissingNode() || hasType(schema, "string"))) return List.of();
         var all = new ArrayList<>(List.of(new Growing(name, "a"::repeat)));
-        if (name.equals("offset") || name.equals("from") || name.equals("allow_loss"))
+        if (name.equals("offset") || name.equals("from"))
             for (var elements : Elements.values())
                 all.add(new Growing(name + " " + elements, bytes -> join(bytes, i -> number(elements, i) + ":0")));
         return all;

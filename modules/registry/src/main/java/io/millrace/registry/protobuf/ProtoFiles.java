@@ -21,6 +21,9 @@ final class ProtoFiles {
 
     private static final Location NOWHERE = Location.get("");
 
+    /// The parser compares the name of each type with all names before it. A type has an opening brace.
+    private static final int MAX_BRACES = 20_000;
+
     private ProtoFiles() {}
 
     /// @param text a `.proto` file, or its binary descriptor in Base64. Custom options of a descriptor are left out,
@@ -30,6 +33,10 @@ final class ProtoFiles {
         String source = descriptorIn(text)
                 .map(descriptor -> DescriptorPrinter.print(descriptor, new OptionPrinter(Extensions.confluent())))
                 .orElse(text);
+        if (source.chars().filter(each -> each == '{').count() > MAX_BRACES)
+            throw new IllegalArgumentException(
+                    "it has more than %d types and other blocks; move some into files that it imports"
+                            .formatted(MAX_BRACES));
         return ProtoParser.Companion.parse(NOWHERE, ProtoText.masked(ProtoText.simplified(source)));
     }
 

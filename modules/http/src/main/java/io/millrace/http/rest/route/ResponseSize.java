@@ -13,7 +13,7 @@ public final class ResponseSize {
     private static final int DECAY_DIVISOR = 8;
 
     /// Shared by the threads of the requests. A lost update does no harm.
-    private volatile long recentBytes = 16 << 10;
+    private volatile long recentBytes = 8 << 10;
 
     /// What to reserve before the response is made. It is never too much for the account.
     public long expectedBytes(MemoryAccount account) {
