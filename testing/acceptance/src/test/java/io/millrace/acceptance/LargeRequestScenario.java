@@ -59,6 +59,7 @@ class LargeRequestScenario {
 
     private static final long SEED = Long.getLong("acceptance.seed", 1);
     private static final int SAMPLE = 30;
+    private static final int MAX_ALTERED_RESOURCES = 10_000;
     private static final String CLOSED = "closed";
 
     /// Below the default of `socket.request.max.bytes`.
@@ -208,7 +209,7 @@ class LargeRequestScenario {
     private void send(LargeRequest request) {
         var outcome = new AtomicReference<>(CLOSED);
         int largest = largestSize(request);
-        for (int size = largest; size > 0 && outcome.get().equals(CLOSED); size /= size == largest ? 3 : 12) {
+        for (int size = largest; size > 0 && outcome.get().equals(CLOSED); size /= size == largest ? 5 : 12) {
             var body = bodyOf(request, size);
             if (body == null) continue;
             var what = "%s, version %d, size %d".formatted(request, request.version(), size);
@@ -217,6 +218,10 @@ class LargeRequestScenario {
                 return outcome.get();
             });
             if (!isFine) return;
+            // above this limit, the handler refuses at once
+            if (request.api().name.endsWith("AlterConfigs")
+                    && request.name().contains(".resources ")
+                    && size > MAX_ALTERED_RESOURCES) outcome.set(CLOSED);
             if (isMalformed(request, body) && size > 40) outcome.set(CLOSED);
         }
     }

@@ -16,11 +16,13 @@ import io.millrace.queue.sharestate.KeyOrderCheck;
 import io.millrace.quorum.Quorum;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.request.ErrorMessages;
+import io.millrace.request.IncrementalAnswer;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsResourceResponse;
@@ -33,6 +35,14 @@ import org.jspecify.annotations.Nullable;
 /// IncrementalAlterConfigs (versions 0 to 1), which changes single settings of a resource, and AlterConfigs
 /// (versions 0 to 2), which replaces them. [SettingWrites] turns both into edits for the controller.
 public final class AlterConfigsHandlers {
+
+    /// The controller decides a request in one step. Kafka's controller has the same limit for its records.
+    private static final int MAX_RESOURCES = 10_000;
+
+    private static final String TOO_MANY =
+            "A request may change at most " + MAX_RESOURCES + " resources: send several requests.";
+    private static final String NO_MEMORY = "The node has no memory for so many changes now: send fewer at a time.";
+    private static final long EDIT_BYTES = 64;
 
     private final Quorum quorum;
     private final int nodeId;
@@ -91,16 +101,11 @@ public final class AlterConfigsHandlers {
                 var changes = resource.configs().stream()
                         .map(config -> new ConfigEdit(config.name(), op(config).orElseThrow(), config.value()))
                         .toList();
-                var written =
-                        writes(context, new ConfigEdits(parsed.get(), changes)).incremental();
-                edits.add(
-                        OwnClients.haveSent(context)
-                                ? SettingWrites.resettingFsync(
-                                        written, context.image().config(parsed.get()))
-                                : written);
+                edits.add(new ConfigEdits(parsed.get(), changes));
             }
         }
-        return submitUsable(context, edits, request.validateOnly(), decided)
+        return submitInterpreted(
+                        context, edits, requested -> incremental(context, requested), request.validateOnly(), decided)
                 .map(outcomes -> new IncrementalAlterConfigsResponseData()
                         .setResponses(outcomes.stream()
                                 .map(outcome -> new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
@@ -176,10 +181,15 @@ public final class AlterConfigsHandlers {
                 var values = resource.configs().stream()
                         .map(config -> new ConfigEdit(config.name(), Op.SET, config.value()))
                         .toList();
-                edits.add(writes(context, new ConfigEdits(parsed.get(), values)).replacement());
+                edits.add(new ConfigEdits(parsed.get(), values));
             }
         }
-        return submitUsable(context, edits, request.validateOnly(), refused)
+        return submitInterpreted(
+                        context,
+                        edits,
+                        requested -> writes(context, requested).replacement(),
+                        request.validateOnly(),
+                        refused)
                 .map(outcomes -> new AlterConfigsResponseData()
                         .setResponses(outcomes.stream()
                                 .map(outcome -> new AlterConfigsResourceResponse()
@@ -189,6 +199,46 @@ public final class AlterConfigsHandlers {
                                         .setResourceType(outcome.type())
                                         .setResourceName(outcome.name()))
                                 .toList()));
+    }
+
+    private ConfigEdits incremental(RequestContext context, ConfigEdits requested) {
+        var written = writes(context, requested).incremental();
+        return OwnClients.haveSent(context)
+                ? SettingWrites.resettingFsync(written, context.image().config(requested.resource()))
+                : written;
+    }
+
+    /// To interpret the request for a resource, all its settings are listed, and each can become an edit. So that
+    /// is done a few resources at a time. If the memory runs out, nothing is changed.
+    private Promise<List<Outcome>> submitInterpreted(
+            RequestContext context,
+            List<ConfigEdits> requested,
+            UnaryOperator<ConfigEdits> interpret,
+            boolean validateOnly,
+            List<Outcome> decided) {
+        if (requested.size() > MAX_RESOURCES)
+            return Promise.completed(withRefused(decided, requested, Errors.POLICY_VIOLATION, TOO_MANY));
+        return IncrementalAnswer.of(
+                        context,
+                        requested,
+                        ConfigEdits::resource,
+                        change -> Promise.completed(Optional.of(interpret.apply(change))),
+                        _ -> Optional.<ConfigEdits>empty(),
+                        change -> EDIT_BYTES * change.orElseThrow().edits().size())
+                .flatMap(changes -> changes.contains(Optional.<ConfigEdits>empty())
+                        ? Promise.completed(withRefused(decided, requested, Errors.REQUEST_TIMED_OUT, NO_MEMORY))
+                        : submitUsable(
+                                context,
+                                changes.stream().map(Optional::orElseThrow).toList(),
+                                validateOnly,
+                                decided));
+    }
+
+    private static List<Outcome> withRefused(
+            List<Outcome> decided, List<ConfigEdits> refused, Errors code, String message) {
+        var outcomes = new ArrayList<>(decided);
+        for (var change : refused) outcomes.add(new Outcome(change.resource(), code, message));
+        return outcomes;
     }
 
     /// Submits the changes that this node does not decide itself.
