@@ -46,6 +46,9 @@ public final class AlterScramCredentialsHandler
     /// Kafka's limit. More iterations would keep the controller and clients busy for long.
     private static final int MAX_ITERATIONS = 16_384;
 
+    /// Clients send a few dozen bytes. Every node keeps the salt in its heap.
+    private static final int MAX_SALT_BYTES = 1_024;
+
     /// What Java puts in place of bytes that are not valid in the encoding of its locale.
     private static final int UNDECODABLE = 0xFFFD;
 
@@ -149,6 +152,7 @@ public final class AlterScramCredentialsHandler
         if (upsertion.name().indexOf(UNDECODABLE) >= 0)
             return "The name has bytes that the client could not decode: run it with LC_ALL=C.UTF-8";
         if (upsertion.saltedPassword().length == 0) return "The hash of the password is empty";
+        if (upsertion.salt().length > MAX_SALT_BYTES) return "The salt is longer than " + MAX_SALT_BYTES + " bytes";
         if (upsertion.iterations() > MAX_ITERATIONS) return "Too many iterations";
         return upsertion.iterations() < MIN_ITERATIONS ? "Too few iterations" : "";
     }

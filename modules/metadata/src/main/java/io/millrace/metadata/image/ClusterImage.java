@@ -50,6 +50,9 @@ public final class ClusterImage {
     /// The result of [#hash]; null until it is needed. Threads that compute it at the same time get the same value.
     private @Nullable Long hash;
 
+    /// Null until it is needed. Threads may compute it at the same time; the list is immutable.
+    private @Nullable List<ConfigResource> configuredGroups;
+
     ClusterImage(
             long index,
             ClusterProperties properties,
@@ -338,6 +341,17 @@ public final class ClusterImage {
     /// The resources that have settings of their own.
     public Collection<ConfigResource> configuredResources() {
         return configs.keySet();
+    }
+
+    /// The groups among [#configuredResources]. Only the first call looks at all resources.
+    public List<ConfigResource> configuredGroups() {
+        var groups = configuredGroups;
+        if (groups != null) return groups;
+        groups = List.copyOf(configs.keySet().stream()
+                .filter(resource -> resource.kind() == ConfigResource.Kind.GROUP)
+                .toList());
+        configuredGroups = groups;
+        return groups;
     }
 
     OwnersBuilder ownersBuilder() {

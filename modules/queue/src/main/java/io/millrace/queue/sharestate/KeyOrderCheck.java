@@ -7,7 +7,6 @@ import io.millrace.config.GroupSettings;
 import io.millrace.config.OwnTopicPolicy;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.DeliveryStall;
 import io.millrace.model.Promise;
@@ -99,11 +98,10 @@ public record KeyOrderCheck(ShareStateStore states, DelayedQueries delayed, Func
         for (var view : image.viewsOf(topic.id()))
             image.readableTopic(view.id()).ifPresent(readable::add);
         var candidates = new LinkedHashMap<SharePartition, Reader>();
-        for (var resource : image.configuredResources()) {
-            if (resource.kind() != ConfigResource.Kind.GROUP
-                    || !ConfigValues.of(image.config(resource))
-                            .get(GroupSettings.SHARE_ORDER)
-                            .equals("key")) continue;
+        for (var resource : image.configuredGroups()) {
+            if (!ConfigValues.of(image.config(resource))
+                    .get(GroupSettings.SHARE_ORDER)
+                    .equals("key")) continue;
             for (var consumed : readable)
                 for (int index = 0; index < topic.partitions().size(); index++)
                     candidates.put(
