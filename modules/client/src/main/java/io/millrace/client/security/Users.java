@@ -9,6 +9,7 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
+import io.millrace.model.ScramPasswords;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
@@ -208,7 +209,8 @@ public record Users(SortedMap<String, List<ScramMechanism>> mechanisms) {
                         .setMechanism(mechanism.type())
                         .setIterations(ITERATIONS)
                         .setSalt(salt)
-                        .setSaltedPassword(formatter.saltedPassword(password.value(), salt, ITERATIONS));
+                        .setSaltedPassword(
+                                formatter.hi(ScramPasswords.key(password.value(), formatter::hash), salt, ITERATIONS));
                 send(kafka, new AlterUserScramCredentialsRequestData().setUpsertions(List.of(change)));
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("this JDK does not support " + mechanism.mechanismName(), e);

@@ -2,6 +2,7 @@ package io.millrace.request.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.model.ScramPasswords;
 import io.millrace.request.login.LoggedInUser.StoredPassword;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -59,7 +60,10 @@ public final class PasswordChecks {
         try {
             var formatter =
                     new ScramFormatter(SaslMechanisms.scram(stored.user().mechanism()));
-            var salted = formatter.saltedPassword(password, base64.decode(credential.salt()), credential.iterations());
+            var salted = formatter.hi(
+                    ScramPasswords.key(password, formatter::hash),
+                    base64.decode(credential.salt()),
+                    credential.iterations());
             var storedKey = formatter.storedKey(formatter.clientKey(salted));
             if (!MessageDigest.isEqual(storedKey, base64.decode(credential.storedKey()))) return false;
         } catch (GeneralSecurityException e) {
