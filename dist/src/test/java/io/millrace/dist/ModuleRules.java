@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The module structure as data: the layer of each module, and what only some modules may refer to.
 ///
@@ -449,7 +450,10 @@ final class ModuleRules {
 
     /// The package `model.system` asks the C library for its error messages.
     private static boolean isDeterministic(String className, String module) {
-        return DETERMINISTIC.contains(module) && !className.startsWith(PRODUCT + "model/system/");
+        // all threads of a node share its account of memory; state machines only ask it what is free
+        return DETERMINISTIC.contains(module)
+                && Stream.of("model/system/", "model/metrics/MemoryAccount", "model/metrics/Reservation")
+                        .noneMatch(shared -> className.startsWith(PRODUCT + shared));
     }
 
     private static Set<String> nondeterministicUses(ClassReferences references, String module) {

@@ -11,6 +11,7 @@ import io.millrace.metadata.image.Fork;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.model.Requester;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.net.Loop;
 import io.millrace.quorum.image.ImageWorker;
 import io.millrace.quorum.image.MetadataCache;
@@ -80,6 +81,9 @@ public final class Quorum implements AutoCloseable {
     private @Nullable LocalLog detachedLog;
     private @Nullable QuorumPeers peers;
     private boolean isClosed;
+
+    /// Set by the thread that starts the node, and read by the event loops.
+    private volatile MemoryAccount memory = MemoryAccount.UNLIMITED;
 
     /// This node's own Raft log, while it is a voter, with the controller and the recent entries on top of it.
     private record LocalLog(MetadataLog log, LocalController localController, RecentEntries recentEntries) {}
@@ -192,6 +196,12 @@ public final class Quorum implements AutoCloseable {
         return metadataCache.imageAfter(index, loop);
     }
 
+    /// From now on, settings, quotas, users and ACLs count in this account, and clients add only those that fit.
+    public void countSettingsIn(MemoryAccount account) {
+        account.track(() -> image().settingsBytes());
+        memory = account;
+    }
+
     /// Sends a command to the controller, wherever that is. The response is a [ControllerResponse.Refused] with a
     /// retriable error code if there is no controller for some time, if it stops being the controller before the
     /// result is committed, or if it is overloaded.
@@ -203,6 +213,8 @@ public final class Quorum implements AutoCloseable {
 
     /// The same for the command of a client. Once the client has given up, the command is not sent any more.
     public Promise<ControllerResponse> submit(ControllerCommand command, Loop loop, Requester requester) {
+        var refusal = Requester.NODE.equals(requester) ? null : SettingsHeapCheck.refusal(command, image(), memory);
+        if (refusal != null) return Promise.completed(refusal);
         var promise = new Promise<ControllerResponse>();
         Consumer<ControllerResponse> callback = response -> MetadataCache.completeOn(promise, response, loop);
         if (quorumLoop.inEventLoop()) route(command, requester, callback);

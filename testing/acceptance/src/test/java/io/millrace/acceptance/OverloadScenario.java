@@ -1,6 +1,8 @@
 package io.millrace.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -11,19 +13,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -151,6 +159,37 @@ class OverloadScenario {
         var refused = BatchRequests.send(connect(), "uncompressed", 0, batch);
         assertEquals(Errors.MESSAGE_TOO_LARGE, Errors.forCode(refused.errorCode()));
         assertTrue(refused.errorMessage().contains("with the compression.type"), refused.errorMessage());
+    }
+
+    @Test
+    void settingsAndUsersAreRefusedBeforeTheyFillTheHeap() throws Exception {
+        try (var admin = broker.admin()) {
+            var added = new ArrayList<ClientQuotaEntity>();
+            var refusal = assertThrows(ExecutionException.class, () -> {
+                while (added.size() < 20_000) {
+                    var entities = IntStream.range(added.size(), added.size() + 100)
+                            .mapToObj(i -> new ClientQuotaEntity(Map.of("client-id", i + "\u20ac".repeat(10_000))))
+                            .toList();
+                    setQuotas(admin, entities, 1e6);
+                    added.addAll(entities);
+                }
+            });
+            assertInstanceOf(PolicyViolationException.class, refusal.getCause());
+            assertSmallWritesSucceed();
+            for (int i = 0; i < added.size(); i += 100) setQuotas(admin, added.subList(i, i + 100), null);
+            setQuotas(admin, added.subList(0, 1), 1e6);
+            setQuotas(admin, added.subList(0, 1), null);
+        }
+    }
+
+    private static void setQuotas(Admin admin, List<ClientQuotaEntity> entities, @Nullable Double limit)
+            throws Exception {
+        var edit = List.of(new ClientQuotaAlteration.Op("producer_byte_rate", limit));
+        admin.alterClientQuotas(entities.stream()
+                        .map(entity -> new ClientQuotaAlteration(entity, edit))
+                        .toList())
+                .all()
+                .get();
     }
 
     /// Retries as a producer does.

@@ -1,11 +1,14 @@
 package io.millrace.metadata.image;
 
 import io.millrace.model.PersistentTreeMap;
+import io.millrace.model.access.Acl;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.common.Uuid;
 
 /// Builds the access control of the next image. Credentials and quotas can be hundreds of thousands at a start, so
 /// it collects them, and adds them together.
@@ -18,6 +21,9 @@ final class AccessControlBuilder {
 
     private final List<Map.Entry<ScramUser, ScramCredential>> credentials = new ArrayList<>();
     private final List<MetadataRecord.QuotaSet> limits = new ArrayList<>();
+
+    /// By how much `built` has grown; see [SettingsMemory].
+    private long addedBytes;
 
     AccessControlBuilder(AccessControlImage before) {
         this.built = before;
@@ -40,6 +46,8 @@ final class AccessControlBuilder {
 
     void unsetCredential(ScramUser user) {
         unfollow(user);
+        long removedBytes = passwordBytes(build(), user);
+        addedBytes -= removedBytes;
         change(access -> access.withScramCredentials(
                 access.scramCredentials().without(user),
                 access.firstCredentials().without(user)));
@@ -53,7 +61,27 @@ final class AccessControlBuilder {
     void unsetQuota(QuotaEntity entity, String name) {
         var quotas = build().quotas();
         var rest = limitsOf(entity).without(name);
+        addedBytes += (rest.size() - limitsOf(entity).size()) * SettingsMemory.ofLimit(entity);
         built = built.withQuotas(rest.isEmpty() ? quotas.without(entity) : quotas.with(entity, rest));
+    }
+
+    void addAcl(Uuid id, Acl acl) {
+        removeAcl(id);
+        addedBytes += SettingsMemory.ofAcl(acl);
+        built = built.with(built.acls().with(id, acl));
+    }
+
+    /// Does nothing if there is no such ACL.
+    void removeAcl(Uuid id) {
+        var acl = built.acls().byId().get(id);
+        if (acl == null) return;
+        addedBytes -= SettingsMemory.ofAcl(acl);
+        built = built.with(built.acls().without(id));
+    }
+
+    /// By how much the heap for access control has grown, after [#build].
+    long addedBytes() {
+        return addedBytes;
     }
 
     /// Any other change, after the changes so far.
@@ -63,12 +91,24 @@ final class AccessControlBuilder {
 
     /// The result of the changes so far.
     AccessControlImage build() {
-        if (!credentials.isEmpty())
-            built = built.withScramCredentials(built.scramCredentials().withAll(credentials), firstCredentials());
+        if (!credentials.isEmpty()) addCredentials();
         if (!limits.isEmpty()) built = built.withQuotas(built.quotas().withAll(changedQuotas()));
         credentials.clear();
         limits.clear();
         return built;
+    }
+
+    private void addCredentials() {
+        var latest = new HashMap<ScramUser, ScramCredential>();
+        for (var change : credentials) latest.put(change.getKey(), change.getValue());
+        latest.forEach((user, credential) ->
+                addedBytes += SettingsMemory.ofPassword(user, credential) - passwordBytes(built, user));
+        built = built.withScramCredentials(built.scramCredentials().withAll(credentials), firstCredentials());
+    }
+
+    private static long passwordBytes(AccessControlImage image, ScramUser user) {
+        var credential = image.scramCredentials().get(user);
+        return credential == null ? 0 : SettingsMemory.ofPassword(user, credential);
     }
 
     /// A user that gets a new password keeps its first credential.
@@ -89,10 +129,12 @@ final class AccessControlBuilder {
         while (next < limits.size()) {
             var entity = limits.get(next).entity();
             var ofEntity = limitsOf(entity);
+            int limitsBefore = ofEntity.size();
             do {
                 var set = limits.get(next++);
                 ofEntity = ofEntity.with(set.name(), set.limit());
             } while (next < limits.size() && limits.get(next).entity().compareTo(entity) == 0);
+            addedBytes += (ofEntity.size() - limitsBefore) * SettingsMemory.ofLimit(entity);
             changed.add(Map.entry(entity, ofEntity));
         }
         return changed;

@@ -35,7 +35,8 @@ public final class ClusterImage {
             AccessControlImage.NONE,
             RemoteLogs.NONE,
             Links.NONE,
-            PersistentTreeMap.empty());
+            PersistentTreeMap.empty(),
+            0);
 
     private final long index;
     private final ClusterProperties properties;
@@ -46,6 +47,7 @@ public final class ClusterImage {
     private final RemoteLogs remoteLogs;
     private final Links links;
     private final PersistentTreeMap<OwnedObject, Ownership> owners;
+    private final long settingsBytes;
 
     /// The result of [#hash]; null until it is needed. Threads that compute it at the same time get the same value.
     private @Nullable Long hash;
@@ -62,7 +64,8 @@ public final class ClusterImage {
             AccessControlImage accessControl,
             RemoteLogs remoteLogs,
             Links links,
-            PersistentTreeMap<OwnedObject, Ownership> owners) {
+            PersistentTreeMap<OwnedObject, Ownership> owners,
+            long settingsBytes) {
         this.index = index;
         this.properties = properties;
         this.nodes = nodes;
@@ -72,6 +75,7 @@ public final class ClusterImage {
         this.remoteLogs = remoteLogs;
         this.links = links;
         this.owners = owners;
+        this.settingsBytes = settingsBytes;
     }
 
     /// Applies `records` and returns the new image; `newIndex` is the index of the last record.
@@ -103,12 +107,26 @@ public final class ClusterImage {
         var sharedTopics = topics.sharing(other.topics);
         var sharedConfigs = configs.sharing(other.configs);
         return new ClusterImage(
-                index, properties, nodes, sharedTopics, sharedConfigs, accessControl, remoteLogs, links, owners);
+                index,
+                properties,
+                nodes,
+                sharedTopics,
+                sharedConfigs,
+                accessControl,
+                remoteLogs,
+                links,
+                owners,
+                settingsBytes);
     }
 
     /// Takes no time.
     public PartitionCounts partitionCounts() {
         return topics.totals().counts();
+    }
+
+    /// The heap of all settings, quotas, passwords and ACLs, by [SettingsMemory]. Takes no time.
+    public long settingsBytes() {
+        return settingsBytes;
     }
 
     /// About how many objects [#hash] has to read: all but the topics and their partitions. Takes no time.

@@ -226,12 +226,11 @@ final class ClusterImageBuilder {
                 accessControl.unsetCredential(user);
                 owners.onScramUnset(user.name(), accessControl.build());
             }
-            case AclAdded(var id, var acl) ->
-                accessControl.change(access -> access.with(access.acls().with(id, acl)));
+            case AclAdded(var id, var acl) -> accessControl.addAcl(id, acl);
             case AclRemoved(var id) -> {
                 var acl = accessControl.build().acls().byId().get(id);
                 if (acl != null) owners.remove(OwnedObject.acl(acl));
-                accessControl.change(access -> access.with(access.acls().without(id)));
+                accessControl.removeAcl(id);
             }
             case DelegationTokenSet(var token) ->
                 accessControl.change(access -> access.with(access.tokens().with(token)));
@@ -297,7 +296,18 @@ final class ClusterImageBuilder {
                 accessControl.build(),
                 remoteLogs.build(),
                 links,
-                owners.build());
+                owners.build(),
+                settingsBytes());
+    }
+
+    private long settingsBytes() {
+        long bytes = before.settingsBytes() + accessControl.addedBytes();
+        for (var changed : changedConfigs.entrySet()) {
+            var resource = changed.getKey();
+            bytes += SettingsMemory.ofSettings(resource.name(), changed.getValue())
+                    - SettingsMemory.ofSettings(resource.name(), before.config(resource));
+        }
+        return bytes;
     }
 
     @SuppressWarnings("ReferenceEquality") // images share the views and the provenance until they change

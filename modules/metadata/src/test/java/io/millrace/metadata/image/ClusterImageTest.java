@@ -60,6 +60,10 @@ class ClusterImageTest {
             assertEquals(now.records(), restored.after(tail, now.index()).records(), () -> "seed " + seed);
             var replayed = ClusterImage.EMPTY.after(cluster.history(), now.index());
             assertEquals(now.records(), replayed.records(), () -> "seed " + seed);
+            assertEquals(
+                    ClusterImage.EMPTY.after(now.records(), 1).settingsBytes(),
+                    now.settingsBytes(),
+                    () -> "seed " + seed);
             assertEquals(now.hash(), replayed.hash(), () -> "seed " + seed);
         }
     }

@@ -128,6 +128,7 @@ public record BrokerRuntime(
         var shards = PartitionTasks.createShards(loops, context);
         var transactions = new TransactionCoordinator(context, shards, config.transactions());
         var heap = context.metrics().memory();
+        quorum.countSettingsIn(heap);
         heap.export(context.metrics());
         heap.track(() -> PartitionHeapCheck.sharedBytes(quorum.image(), shards));
         var shares = new ShareCoordinator(context, shards, config.shares());
