@@ -133,7 +133,7 @@ final class LargeOperations {
             accessor.setAccessible(true);
             return record == null ? null : accessor.invoke(record);
         } catch (ReflectiveOperationException e) {
-            throw new AssertionError(e);
+            throw new LinkageError(e.getMessage(), e);
         }
     }
 
@@ -183,10 +183,10 @@ final class LargeOperations {
                 return own + ("," + own).repeat(path.equals(large) ? size / (own.length() + 1) : 0);
             }
             boolean isGroup = "billing".equals(original) || path.endsWith("group");
-            boolean isTopic = original == null || original.equals("orders");
-            var text = isGroup ? LargeState.group(number) : isTopic || number > 0 ? LargeState.topic(number) : original;
+            var text = isGroup ? LargeState.group(number) : LargeState.topic(number);
+            if (!isGroup && number == 0 && original != null && !original.equals("orders")) text = original;
             if (path.equals(large)) return text + "x".repeat(size);
-            return elements == Elements.LONG && number > 0 ? LargeRequest.longest(text) : String.valueOf(text);
+            return elements == Elements.LONG && number > 0 ? LargeRequest.longest(text) : text;
         }
 
         private Object collection(String path, ParameterizedType type, @Nullable Object original) {
@@ -233,7 +233,7 @@ final class LargeOperations {
             } catch (InvocationTargetException e) {
                 throw new IllegalArgumentException(e.getCause());
             } catch (ReflectiveOperationException e) {
-                throw new AssertionError(e);
+                throw new LinkageError(e.getMessage(), e);
             }
         }
     }

@@ -99,7 +99,7 @@ class LargeRequestScenario {
                             .setResourceName(LargeState.topic(i))
                             .setConfigurationKeys(null));
         }
-        node.strain("the settings of all topics", () -> {
+        node.strain("the settings of all topics", 3, () -> {
             try (var first = RawConnection.connect(node.broker());
                     var second = RawConnection.connect(node.broker());
                     var third = RawConnection.connect(node.broker())) {
@@ -155,7 +155,7 @@ class LargeRequestScenario {
     /// Most requests find the original state, since those that delete much of it come last.
     private static List<LargeRequest> inOrder(List<LargeRequest> requests) {
         return requests.stream()
-                .sorted(Comparator.comparing(LargeRequest::effect).thenComparing(LargeRequestScenario::deletionRank))
+                .sorted(Comparator.comparing(LargeRequest::effect).thenComparingInt(LargeRequestScenario::deletionRank))
                 .toList();
     }
 

@@ -61,14 +61,20 @@ final class StrainedNode implements AutoCloseable {
     /// @param request returns how the node has answered or refused, and throws if it has done neither
     /// @return false if there is a finding. Then [#broker] and [#state] may be new
     boolean strain(String what, Callable<String> request) {
-        requests++;
+        return strain(what, 1, request);
+    }
+
+    /// The same for `count` requests at once.
+    boolean strain(String what, int count, Callable<String> request) {
+        requests += count;
         int logLines = broker.log().size();
         var cpuBefore = cpuTime();
         long startNs = System.nanoTime();
         var problems = new ArrayList<String>();
         var outcome = writeDuring(request, problems);
         var cpu = cpuTime().minus(cpuBefore);
-        if (cpu.compareTo(MAX_CPU_PER_REQUEST) > 0) problems.add("it took " + cpu.toSeconds() + " s of CPU time");
+        if (cpu.compareTo(MAX_CPU_PER_REQUEST.multipliedBy(count)) > 0)
+            problems.add("it took " + cpu.toSeconds() + " s of CPU time");
         var log = broker.log();
         checkLog(log.subList(logLines, log.size()), problems);
         if (!broker.process().isAlive())

@@ -5,14 +5,15 @@ import io.millrace.model.Promise;
 import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.IncrementalAnswer;
 import io.millrace.request.PartitionLookup;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.KeyedLists;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
@@ -33,17 +34,25 @@ public final class OffsetForLeaderEpochHandler
     @Override
     public Promise<OffsetForLeaderEpochResponseData> handle(
             RequestContext context, OffsetForLeaderEpochRequestData request) {
-        var topics = new ArrayList<Promise<OffsetForLeaderTopicResult>>();
-        for (var topic : request.topics()) {
-            var partitions = topic.partitions().stream()
-                    .map(requested -> response(context, topic.topic(), requested))
-                    .toList();
-            topics.add(Promise.allOf(partitions)
-                    .map(all -> new OffsetForLeaderTopicResult()
-                            .setTopic(topic.topic())
-                            .setPartitions(all)));
-        }
-        return Promise.allOf(topics).map(OffsetForLeaderEpochHandler::response);
+        // each partition may have to be opened, which must not hold up the writes of others
+        return IncrementalAnswer.of(
+                        context,
+                        List.copyOf(request.topics()),
+                        OffsetForLeaderTopic::topic,
+                        topic -> Promise.allOf(
+                                        topic.partitions(), requested -> response(context, topic.topic(), requested))
+                                .map(all -> new OffsetForLeaderTopicResult()
+                                        .setTopic(topic.topic())
+                                        .setPartitions(all)),
+                        topic -> new OffsetForLeaderTopicResult()
+                                .setTopic(topic.topic())
+                                .setPartitions(topic.partitions().stream()
+                                        .map(requested -> errorResponse(
+                                                requested.partition(),
+                                                context.countError(Errors.NOT_LEADER_OR_FOLLOWER)))
+                                        .toList()),
+                        _ -> 0)
+                .map(OffsetForLeaderEpochHandler::response);
     }
 
     private static OffsetForLeaderEpochResponseData response(List<OffsetForLeaderTopicResult> topics) {

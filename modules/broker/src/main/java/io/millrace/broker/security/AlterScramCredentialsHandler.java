@@ -153,6 +153,7 @@ public final class AlterScramCredentialsHandler
             return "The name has bytes that the client could not decode: run it with LC_ALL=C.UTF-8";
         if (upsertion.saltedPassword().length == 0) return "The hash of the password is empty";
         if (upsertion.salt().length > MAX_SALT_BYTES) return "The salt is longer than " + MAX_SALT_BYTES + " bytes";
+        if (upsertion.saltedPassword().length > MAX_SALT_BYTES) return "The hash of the password is too long";
         if (upsertion.iterations() > MAX_ITERATIONS) return "Too many iterations";
         return upsertion.iterations() < MIN_ITERATIONS ? "Too few iterations" : "";
     }
