@@ -88,7 +88,7 @@ class SharedTypesTest {
         var result = RecentSchemas.parseNow(SchemaType.PROTOBUF, new SchemaSource(text.toString(), Map.of(), true));
 
         var reason = assertInstanceOf(ParseResult.Invalid.class, result).reason();
-        assertTrue(reason.contains("more than 20000 types"), reason);
+        assertTrue(reason.contains("more than 10000 types"), reason);
     }
 
     private static String ring(int first, int second) {

@@ -22,7 +22,7 @@ final class ProtoFiles {
     private static final Location NOWHERE = Location.get("");
 
     /// The parser compares the name of each type with all names before it. A type has an opening brace.
-    private static final int MAX_BRACES = 20_000;
+    private static final int MAX_BRACES = 10_000;
 
     private ProtoFiles() {}
 
