@@ -402,7 +402,10 @@ final class ModuleRules {
                     "io/millrace/rpc/Handshake",
                     "io/millrace/rpc/RpcChannelFactory",
                     "io/millrace/rpc/PeerServer"),
-            // the share of the heap for all requests, fetch sessions and backlogs: no simulated run reaches it
+            // only to count each buffer once
+            "java/util/IdentityHashMap",
+            Set.of("io/millrace/broker/SharedBytesRegion"),
+            // the share of the heap for sessions, coordinators and quotas: no simulated run reaches it
             "java/lang/Runtime",
             Set.of(
                     "io/millrace/request/SessionLimits",

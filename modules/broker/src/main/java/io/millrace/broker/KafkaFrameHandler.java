@@ -312,7 +312,8 @@ public final class KafkaFrameHandler implements FrameHandler {
         }
         return encode(
                 request,
-                request.errorResponse(Errors.UNSUPPORTED_VERSION, RequestContext.MAX_PARSED_BYTES, clock::monotonicNs));
+                request.errorResponse(
+                        Errors.UNSUPPORTED_VERSION, RequestAdmission.FIRST_LIMIT_BYTES, clock::monotonicNs));
     }
 
     /// The response to an ApiVersions request in a version newer than this broker supports. It uses version 0,

@@ -25,7 +25,7 @@ final class RequestAdmission {
     private static final Logger LOG = LoggerFactory.getLogger(RequestAdmission.class);
 
     /// An event loop parses one request at a time, and has this much for it outside the account.
-    private static final long FIRST_LIMIT_BYTES = 1 << 20;
+    static final long FIRST_LIMIT_BYTES = 1 << 20;
 
     private static final int GROWTH_FACTOR = 4;
 
@@ -57,7 +57,7 @@ final class RequestAdmission {
         var memory = context.memory();
         long limitBytes = Math.max(FIRST_LIMIT_BYTES, reservedBytes);
         var parsed = context.request().tryParse(limitBytes, clock::threadCpuNs);
-        if (parsed != null) parsed = withListing(context, parsed, memory.maxBytes() + reservedBytes);
+        if (parsed != null) parsed = withListing(context, parsed, reservedBytes);
         if (parsed != null && parsed.heapBytes() <= reservedBytes) {
             memory.release(reservedBytes - parsed.heapBytes());
             return new Parsed(parsed.message());
@@ -77,9 +77,11 @@ final class RequestAdmission {
 
     /// Adds the memory for the response. A node that is nearly full must still list its objects, so that somebody
     /// can delete some. So a listing waits for at most all that a request can get.
-    private static Request.Parsed withListing(RequestContext context, Request.Parsed parsed, long maxBytes) {
-        long spareBytes = Math.min(MAX_PARSED_BYTES, maxBytes) - parsed.heapBytes();
-        long bytes = Math.min(ListingSize.heapBytes(parsed.message(), context.image()), spareBytes);
+    private static Request.Parsed withListing(RequestContext context, Request.Parsed parsed, long reservedBytes) {
+        long listingBytes = ListingSize.heapBytes(parsed.message(), context.image());
+        if (listingBytes == 0) return parsed;
+        long maxBytes = Math.min(MAX_PARSED_BYTES, context.memory().maxBytes() + reservedBytes);
+        long bytes = Math.min(listingBytes, maxBytes - parsed.heapBytes());
         return bytes <= 0 ? parsed : new Request.Parsed(parsed.message(), parsed.heapBytes() + bytes);
     }
 

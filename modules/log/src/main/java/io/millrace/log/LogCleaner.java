@@ -79,7 +79,7 @@ public final class LogCleaner {
     public LogCleaner(LogDirContext logDir, Metrics metrics) {
         this.clock = logDir.clock();
         this.logDir = logDir;
-        this.memory = metrics.memory().newReservation(MemoryAccount.Purpose.REQUEST);
+        this.memory = metrics.memory().newReservation(MemoryAccount.Purpose.OPTIONAL);
         this.steps = new BackgroundSteps(logDir, "compacted");
         this.lastRunNs = clock.monotonicNs();
         this.metrics = CleanerMetrics.of(

@@ -6,6 +6,8 @@ import io.millrace.model.metrics.Reservation;
 /// Lets an event loop wait for a [Reservation] to grow. Belongs to that loop.
 public final class MemoryWait {
 
+    private static final long UNWINDING_NS = 50_000_000;
+
     private final Reservation reservation;
     private final Promise<Reservation> result = new Promise<>();
     private final Loop.Timer timeout;
@@ -20,6 +22,13 @@ public final class MemoryWait {
         return reservation.tryGrow(bytes)
                 ? Promise.completed(reservation)
                 : start(reservation, bytes, loop, timeoutNs).result();
+    }
+
+    /// Runs `release` once the large objects of a completed promise are garbage. Until then, the stacks of the
+    /// loop and of a file thread still refer to them, and the next holder of their memory would allocate beside
+    /// them.
+    public static void afterUnwinding(Loop loop, Runnable release) {
+        loop.schedule(UNWINDING_NS, release);
     }
 
     /// Queues an empty reservation for `bytes`.

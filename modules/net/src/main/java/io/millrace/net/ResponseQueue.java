@@ -128,7 +128,7 @@ final class ResponseQueue {
 
     /// Whether the peer has responses to read whose memory others wait for.
     boolean holdsUpOthers() {
-        return hasUnsentResponse() && memory.bytes() > 0 && account.hasWaiters();
+        return hasUnsentResponse() && memory.bytes() > MAX_UNCHARGED_BYTES && account.hasWaiters();
     }
 
     /// Drops all responses: the complete ones at once, the others when their promises complete.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.json.JsonValues;
+import io.millrace.registry.protobuf.ProtobufSchema;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
 import io.millrace.registry.schema.ParseResult;
 import io.millrace.registry.schema.ParsedSchema;
@@ -85,9 +86,7 @@ class SharedTypesTest {
     void aProtobufFileWithAHundredThousandTypesIsRefused() {
         var text = new StringBuilder();
         for (int i = 0; i < 100_000; i++) text.append("message M").append(i).append(" {}");
-        var result = RecentSchemas.parseNow(SchemaType.PROTOBUF, new SchemaSource(text.toString(), Map.of(), true));
-
-        var reason = assertInstanceOf(ParseResult.Invalid.class, result).reason();
+        var reason = ProtobufSchema.sizeProblem(text.toString());
         assertTrue(reason.contains("more than 10000 types"), reason);
     }
 

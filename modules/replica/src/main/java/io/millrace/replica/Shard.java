@@ -131,7 +131,7 @@ public final class Shard {
         return context.nodeId();
     }
 
-    /// The limit for the partitions and the state of clients on this node.
+    /// The node's account of memory.
     public MemoryAccount memory() {
         return context.metrics().memory();
     }

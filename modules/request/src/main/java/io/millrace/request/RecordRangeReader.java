@@ -222,7 +222,8 @@ public final class RecordRangeReader {
             if (bytes.limit() - position < batch.sizeBytes()) break;
             var flaw = BatchParser.validateStored(batch);
             if (!flaw.isEmpty()) throw new IOException("corrupt batch: " + flaw);
-            if (!batch.isMarker()) reader.read(batch, record -> collected.add(batch, record));
+            if (!batch.isMarker() && !reader.readUpTo(batch, limitBytes, record -> collected.add(batch, record)))
+                collected.isFull = true;
             collected.onBatchEnd(batch.endOffset());
             position += batch.sizeBytes();
         }

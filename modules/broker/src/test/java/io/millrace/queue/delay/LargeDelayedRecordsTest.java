@@ -132,7 +132,7 @@ class LargeDelayedRecordsTest extends DelayNodeTest {
         assertEquals(List.of(Purpose.WRITE), begun);
 
         end.complete(true);
-        fixture.runAll();
+        for (int i = 0; i < 3; i++) fixture.advanceTime(100);
         assertEquals(List.of(Purpose.WRITE, Purpose.SCHEDULE, Purpose.WRITE), begun);
     }
 

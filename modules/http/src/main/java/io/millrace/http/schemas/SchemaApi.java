@@ -129,7 +129,7 @@ public final class SchemaApi {
             var body = bodies.read(exchange, memory);
             // the login may end before the body has arrived
             return respond(exchange, body, sessions.open(Credentials.of(exchange)), memory);
-        } catch (SharedSchemas.NoMemoryException _) {
+        } catch (SharedSchemas.BusyException _) {
             return busy();
         } catch (Problem problem) {
             return refusal(

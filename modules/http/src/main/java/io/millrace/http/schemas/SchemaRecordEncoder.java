@@ -61,7 +61,7 @@ public final class SchemaRecordEncoder implements RecordEncoder {
             var name = resolve(client, subject);
             return store.compute(registry -> encodeAll(registry, name, json, memory))
                     .orElseThrow(memory::refusal);
-        } catch (SharedSchemas.NoMemoryException _) {
+        } catch (SharedSchemas.BusyException _) {
             throw Problem.of(new Failure.NoMemory());
         }
     }

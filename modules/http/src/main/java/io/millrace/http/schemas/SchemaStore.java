@@ -374,7 +374,7 @@ public final class SchemaStore {
             return found instanceof Lookup.Missing && !current.problem().isEmpty()
                     ? new Lookup.Unavailable(current.problem())
                     : found;
-        } catch (SharedSchemas.NoMemoryException e) {
+        } catch (SharedSchemas.BusyException e) {
             return new Lookup.Unavailable(String.valueOf(e.getMessage()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -392,7 +392,7 @@ public final class SchemaStore {
         return onThread(() -> work.apply(registry));
     }
 
-    /// @throws SharedSchemas.NoMemoryException if a schema cannot be parsed now
+    /// @throws SharedSchemas.BusyException if a schema cannot be parsed now
     private <T> T onThread(Supplier<T> work) throws InterruptedException {
         return threads.call(() -> SharedSchemas.within(memory(), work));
     }

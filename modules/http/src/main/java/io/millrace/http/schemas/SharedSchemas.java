@@ -32,10 +32,10 @@ final class SharedSchemas implements SchemaWork {
     private static final int MAX_COMPARISONS = 1_000;
 
     /// Ends a computation that cannot parse a schema now. The rules of the registry have no outcome for that.
-    static final class NoMemoryException extends RuntimeException {
+    static final class BusyException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        NoMemoryException() {
+        BusyException() {
             super("other requests take the memory of this node", null, false, false);
         }
     }
@@ -56,7 +56,7 @@ final class SharedSchemas implements SchemaWork {
         boolean reserve(long bytes) {
             var result = memory.reserve(lastBytes + bytes);
             if (result == Result.TOO_LARGE && lastBytes + bytes > account.heapBytes() / 4) return false;
-            if (result != Result.RESERVED) throw new NoMemoryException();
+            if (result != Result.RESERVED) throw new BusyException();
             lastBytes = bytes;
             return true;
         }
@@ -83,7 +83,7 @@ final class SharedSchemas implements SchemaWork {
 
     /// Runs work on this thread, and charges the schemas that it parses until it ends.
     ///
-    /// @throws NoMemoryException if other requests have that memory
+    /// @throws BusyException if other requests have that memory
     static <T> T within(MemoryAccount account, Supplier<T> work) {
         var computation = new Computation(account);
         try {

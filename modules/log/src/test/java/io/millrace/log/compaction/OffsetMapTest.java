@@ -21,7 +21,7 @@ class OffsetMapTest {
     @Test
     void aMapIsSmallerWhileMemoryIsShort() {
         var account = new MemoryAccount(100 << 20);
-        account.track(() -> 75 << 20);
+        account.track(() -> 70 << 20);
         var memory = account.newReservation(MemoryAccount.Purpose.REQUEST);
         var map = OffsetMap.within(memory, 32 << 20, 0.9, Long.MAX_VALUE);
         long keys = 0;

@@ -32,6 +32,9 @@ public final class MemoryAccount {
     /// Work allocates large arrays, which must fit into one generation of the heap.
     private static final int MAX_WORK_PERCENT = 50;
 
+    /// Large arrays do not fill the generations of the heap exactly, so work leaves this part of what is free.
+    private static final int GAP_DIVISOR = 4;
+
     /// The size of each of the two reserves, as a part of the heap.
     private static final int RESERVE_DIVISOR = 32;
 
@@ -47,8 +50,8 @@ public final class MemoryAccount {
 
     /// What a reservation is for, which decides how much of the account it may use.
     public enum Purpose {
-        /// Memory that is held for long, and that its owner can do without: a fetch that waits for records, a
-        /// cache.
+        /// Memory that is held for long, and that its owner can do without: a fetch that waits for records, most
+        /// of the key map of a compaction.
         OPTIONAL,
         /// A request of a client, its response, or other work that ends soon.
         REQUEST,
@@ -213,8 +216,8 @@ public final class MemoryAccount {
     }
 
     private long workLimitBytes(long stateBytes) {
-        return Math.clamp(
-                percentOfHeap(MAX_TOTAL_PERCENT) - stateBytes, guaranteedBytes, percentOfHeap(MAX_WORK_PERCENT));
+        long freeBytes = percentOfHeap(MAX_TOTAL_PERCENT) - stateBytes;
+        return Math.clamp(freeBytes - freeBytes / GAP_DIVISOR, guaranteedBytes, percentOfHeap(MAX_WORK_PERCENT));
     }
 
     private long usableReserveBytes(long totalBytes) {

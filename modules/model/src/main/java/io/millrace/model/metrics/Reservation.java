@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 /// could wait for each other.
 public final class Reservation implements AutoCloseable {
 
-    private static final Runnable NOT_WAITING = () -> {};
     private static final Duration FILE_THREAD_TIMEOUT = Duration.ofSeconds(10);
 
     private final MemoryAccount account;
@@ -23,7 +22,8 @@ public final class Reservation implements AutoCloseable {
     private long keptBytes;
 
     private long awaitedBytes;
-    private Runnable onGranted = NOT_WAITING;
+    private boolean isWaiting;
+    private Runnable onGranted = () -> {};
 
     Reservation(MemoryAccount account, Purpose purpose) {
         this.account = account;
@@ -47,7 +47,7 @@ public final class Reservation implements AutoCloseable {
         return taken;
     }
 
-    /// The same, ahead of the reservations that wait. For work that they may be waiting for.
+    /// Like [#tryGrow], but ahead of the reservations that wait. For work that they may be waiting for.
     public boolean tryGrowFirst(long added) {
         if (!account.chargeIfFree(purpose, added, bytes + added)) return false;
         bytes += added;
@@ -104,23 +104,20 @@ public final class Reservation implements AutoCloseable {
     /// @param listener runs once when the bytes are granted, on any thread, and possibly before this method
     ///                 returns
     public void startWaiting(long added, Runnable listener) {
-        assert !isWaiting() : "already waiting for " + awaitedBytes;
+        assert !isWaiting : "already waiting for " + awaitedBytes;
         awaitedBytes = added;
+        isWaiting = true;
         onGranted = listener;
         account.enqueue(this);
     }
 
     /// Leaves the queue, and returns whether the reservation has got the bytes that it waited for.
     public boolean stopWaiting() {
-        if (!isWaiting()) return false;
+        if (!isWaiting) return false;
         boolean isGranted = !account.dequeue(this);
         if (isGranted) bytes += awaitedBytes;
-        onGranted = NOT_WAITING;
+        isWaiting = false;
         return isGranted;
-    }
-
-    private boolean isWaiting() {
-        return onGranted != NOT_WAITING;
     }
 
     /// Holds exactly `total` bytes from now on, even if they are not free. For objects that exist already: other

@@ -12,6 +12,15 @@ public interface RecordReader {
     ///                          decompressed
     void read(RecordBatch batch, Consumer<LogRecord> visitor) throws MalformedRecords;
 
+    /// The same, but it may stop at a record above `maxRecordBytes` instead of decompressing it.
+    ///
+    /// @return false if it has stopped
+    default boolean readUpTo(RecordBatch batch, long maxRecordBytes, Consumer<LogRecord> visitor)
+            throws MalformedRecords {
+        read(batch, visitor);
+        return true;
+    }
+
     /// The same for a visitor that needs only offsets and timestamps. Keys, values and headers may be left out, so
     /// that large records take no memory.
     default void readTimestamps(RecordBatch batch, Consumer<LogRecord> visitor) throws MalformedRecords {

@@ -40,7 +40,7 @@ class MemoryAccountTest {
     void workGetsWhatTheStateLeaves() {
         assertEquals(160 * MB, account.availableBytes());
         state.set(200 * MB);
-        assertEquals(72 * MB, fill(Purpose.REQUEST, MB));
+        assertEquals(54 * MB, fill(Purpose.REQUEST, MB));
     }
 
     @Test

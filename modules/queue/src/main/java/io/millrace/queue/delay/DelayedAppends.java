@@ -12,8 +12,10 @@ import io.millrace.model.record.Cancellations;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.net.MemoryWait;
 import io.millrace.replica.Partition;
 import io.millrace.replica.PartitionExtension;
+import io.millrace.replica.Shards;
 import io.millrace.replica.append.AppendOptions;
 import io.millrace.replica.append.AppendResult;
 import io.millrace.replica.append.AppendResult.Refused;
@@ -132,11 +134,14 @@ public final class DelayedAppends implements PartitionExtension {
             host.expectRetry(valid.batch());
             return refused(DelayedRecordSelection.NO_MEMORY, release);
         }
+        long packedBytes = DelayedRecordSelection.packedBytes(valid.withheld());
+        var loop = host.shard().loop();
         var withheld = valid.withheld()
-                .whenPacked(() -> reservation.resize(
-                        Math.min(reservation.bytes(), DelayedRecordSelection.packedBytes(valid.withheld()))));
+                .whenPacked(() -> MemoryWait.afterUnwinding(
+                        loop, () -> reservation.resize(Math.min(reservation.bytes(), packedBytes))));
         return host.appendValid(valid.batch(), options.withWithheld(withheld), () -> {
-            reservation.close();
+            if (withheld.compressed() == null) reservation.close();
+            else Shards.execute(host.shard(), () -> MemoryWait.afterUnwinding(loop, reservation::close));
             release.run();
         });
     }

@@ -69,7 +69,7 @@ final class LargeBatchTurns {
     private <T> Promise<Boolean> begin(Shard caller, Function<Reservation, Promise<T>> work, Promise<T> result) {
         return reserve(caller)
                 .flatMap(reservation -> work.apply(reservation).map(value -> {
-                    reservation.close();
+                    MemoryWait.afterUnwinding(caller.loop(), reservation::close);
                     result.complete(value);
                     return true;
                 }));

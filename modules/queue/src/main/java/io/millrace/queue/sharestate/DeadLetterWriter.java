@@ -211,19 +211,30 @@ final class DeadLetterWriter implements DeadLetters {
                 result.complete(Errors.NONE);
                 return;
             }
+            read(offsets).thenAccept(chunk -> {
+                memory.resize(chunk.heapBytes());
+                switch (chunk) {
+                    case Chunk.Records(var records, long next) -> write(records, 0, next);
+                    case Chunk.Failed(var code) when code == Errors.CORRUPT_MESSAGE -> writeUnreadable(offsets);
+                    case Chunk.Failed(var code) -> result.complete(code);
+                }
+            });
+        }
+
+        /// A large record is read again without a reservation, since the reader waits for its memory.
+        private Promise<Chunk> read(OffsetRange offsets) {
+            Function<RecordRangeReader, Promise<Chunk>> read =
+                    with -> with.read(owner, source, offsets, this::isDead, READ_BYTES, packing(toDeadLetters()));
             memory.close();
             long bytes = Math.min(2 * READ_BYTES, owner.memory().maxReservationBytes());
-            MemoryWait.reserve(memory, bytes, owner.loop(), MEMORY_TIMEOUT_NS)
+            return MemoryWait.reserve(memory, bytes, owner.loop(), MEMORY_TIMEOUT_NS)
                     .flatMap(granted -> granted.bytes() == 0
                             ? Promise.<Chunk>completed(new Chunk.Failed(Errors.REQUEST_TIMED_OUT))
-                            : reader.read(owner, source, offsets, this::isDead, READ_BYTES, packing(toDeadLetters())))
-                    .thenAccept(chunk -> {
-                        memory.resize(chunk.heapBytes());
-                        switch (chunk) {
-                            case Chunk.Records(var records, long next) -> write(records, 0, next);
-                            case Chunk.Failed(var code) when code == Errors.CORRUPT_MESSAGE -> writeUnreadable(offsets);
-                            case Chunk.Failed(var code) -> result.complete(code);
-                        }
+                            : read.apply(reader.refusingAbove(READ_BYTES)))
+                    .flatMap(chunk -> {
+                        if (!chunk.equals(new Chunk.Failed(Errors.MESSAGE_TOO_LARGE))) return Promise.completed(chunk);
+                        memory.close();
+                        return read.apply(reader);
                     });
         }
 

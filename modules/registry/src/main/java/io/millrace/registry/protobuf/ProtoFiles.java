@@ -22,7 +22,7 @@ final class ProtoFiles {
     private static final Location NOWHERE = Location.get("");
 
     /// The parser compares the name of each type with all names before it. A type has an opening brace.
-    private static final int MAX_BRACES = 10_000;
+    static final int MAX_BRACES = 10_000;
 
     private ProtoFiles() {}
 
@@ -30,14 +30,20 @@ final class ProtoFiles {
     ///     because only the imports tell their names
     /// @throws RuntimeException if it is neither; the parser throws several kinds
     static ProtoFileElement parse(String text) {
-        String source = descriptorIn(text)
+        return ProtoParser.Companion.parse(NOWHERE, ProtoText.masked(ProtoText.simplified(sourceOf(text))));
+    }
+
+    /// Whether parsing would take too long.
+    ///
+    /// @throws IllegalArgumentException for Base64 that is no descriptor
+    static boolean isTooLarge(String text) {
+        return sourceOf(text).chars().filter(each -> each == '{').count() > MAX_BRACES;
+    }
+
+    private static String sourceOf(String text) {
+        return descriptorIn(text)
                 .map(descriptor -> DescriptorPrinter.print(descriptor, new OptionPrinter(Extensions.confluent())))
                 .orElse(text);
-        if (source.chars().filter(each -> each == '{').count() > MAX_BRACES)
-            throw new IllegalArgumentException(
-                    "it has more than %d types and other blocks; move some into files that it imports"
-                            .formatted(MAX_BRACES));
-        return ProtoParser.Companion.parse(NOWHERE, ProtoText.masked(ProtoText.simplified(source)));
     }
 
     /// Parses a file as older nodes do, which lose the escapes of its strings.

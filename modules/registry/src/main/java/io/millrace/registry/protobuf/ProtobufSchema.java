@@ -51,8 +51,19 @@ public final class ProtobufSchema implements ParsedSchema {
         types = compiler.types().usedByRecords();
     }
 
-    /// Parses a `.proto` file, or its binary descriptor in Base64, which some clients send instead. A new schema has
-    /// to be valid for `protoc`.
+    /// Why a client may not send this text; empty if it may. Stored schemas have no such limit.
+    public static String sizeProblem(String text) {
+        try {
+            if (!ProtoFiles.isTooLarge(text)) return "";
+        } catch (RuntimeException _) {
+            return ""; // parsing says what is wrong with it
+        }
+        return "The Protobuf schema has more than %d types and other blocks; move some into files that it imports."
+                .formatted(ProtoFiles.MAX_BRACES);
+    }
+
+    /// Parses a `.proto` file, or its binary descriptor in Base64, which some clients send instead. A new schema
+    /// has to be valid for `protoc`.
     public static ParseResult parse(SchemaSource source) {
         try {
             return new ParseResult.Parsed(new ProtobufSchema(source));

@@ -1,10 +1,12 @@
 package io.millrace.registry.state;
 
+import io.millrace.registry.protobuf.ProtobufSchema;
 import io.millrace.registry.schema.ParseResult;
 import io.millrace.registry.schema.ParseResult.Invalid;
 import io.millrace.registry.schema.ParseResult.Parsed;
 import io.millrace.registry.schema.ParsedSchema;
 import io.millrace.registry.schema.SchemaReference;
+import io.millrace.registry.schema.SchemaType;
 import io.millrace.registry.state.Decision.Accepted;
 import io.millrace.registry.state.Decision.Refused;
 import java.util.List;
@@ -90,6 +92,9 @@ public final class LookupRules {
     /// @param isNew whether it is going to be registered, and has to be valid in all details
     Decision<Candidate> prepare(String subject, SchemaContent sent, boolean isNormalized, boolean isNew) {
         if (sent.text().isBlank()) return new Refused<>(RegistryError.INVALID_SCHEMA, "The schema is empty.");
+        var tooLarge =
+                SchemaType.named(sent.type()) == SchemaType.PROTOBUF ? ProtobufSchema.sizeProblem(sent.text()) : "";
+        if (!tooLarge.isEmpty()) return new Refused<>(RegistryError.INVALID_SCHEMA, tooLarge);
         var references = sent.references().stream()
                 .map(reference -> withVersion(subject, reference))
                 .toList();

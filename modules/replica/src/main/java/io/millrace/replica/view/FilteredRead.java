@@ -3,6 +3,7 @@ package io.millrace.replica.view;
 import io.millrace.disk.FileSlice;
 import io.millrace.log.read.LogSlice;
 import io.millrace.model.filter.HeaderFilter;
+import io.millrace.model.metrics.NoMemoryException;
 import io.millrace.model.record.BatchDecompressor.RecordsTooLarge;
 import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.RecordBatch;
@@ -211,6 +212,9 @@ public final class FilteredRead {
         } catch (MalformedRecords e) {
             LOG.debug("cannot filter the batch at offset {}", nextOffset, e);
             return failure(first, Errors.CORRUPT_MESSAGE);
+        } catch (NoMemoryException e) {
+            LOG.warn("cannot filter the batch at offset {} now: {}", nextOffset, e.getMessage());
+            return failure(first, Errors.KAFKA_STORAGE_ERROR);
         } finally {
             codecs.scanners().giveBack(scanner);
         }

@@ -143,7 +143,7 @@ public final class StoreCompaction {
         var values = serverValues(access);
         var codecs = access.context().codecs();
         long firstDirty = summary.compaction().end();
-        var memory = access.context().metrics().memory().newReservation(MemoryAccount.Purpose.REQUEST);
+        var memory = access.context().metrics().memory().newReservation(MemoryAccount.Purpose.OPTIONAL);
         // the other half of the memory for keys is left to the compactions of local logs
         var created = access.onFileThread(() -> Result.of(new BatchCleaner(
                 config,

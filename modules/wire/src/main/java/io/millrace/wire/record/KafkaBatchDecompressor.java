@@ -50,7 +50,7 @@ public final class KafkaBatchDecompressor implements BatchDecompressor {
         this(MemoryAccount.UNLIMITED);
     }
 
-    /// [#next] waits for the memory of a chunk above 512 KiB, and throws a `NoMemoryException` if it does not
+    /// [#next] waits for the memory of a chunk above 8 MiB, and throws a `NoMemoryException` if it does not
     /// come.
     public KafkaBatchDecompressor(MemoryAccount memory) {
         this.memory = memory;

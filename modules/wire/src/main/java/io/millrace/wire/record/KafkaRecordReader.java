@@ -36,15 +36,22 @@ public final class KafkaRecordReader implements RecordReader {
 
     @Override
     public void read(RecordBatch batch, Consumer<LogRecord> visitor) throws MalformedRecords {
-        read(batch, true, visitor);
+        var _ = read(batch, true, Long.MAX_VALUE, visitor);
+    }
+
+    @Override
+    public boolean readUpTo(RecordBatch batch, long maxRecordBytes, Consumer<LogRecord> visitor)
+            throws MalformedRecords {
+        return read(batch, true, maxRecordBytes, visitor);
     }
 
     @Override
     public void readTimestamps(RecordBatch batch, Consumer<LogRecord> visitor) throws MalformedRecords {
-        read(batch, false, visitor);
+        var _ = read(batch, false, Long.MAX_VALUE, visitor);
     }
 
-    private void read(RecordBatch batch, boolean needsContent, Consumer<LogRecord> visitor) throws MalformedRecords {
+    private boolean read(RecordBatch batch, boolean needsContent, long maxRecordBytes, Consumer<LogRecord> visitor)
+            throws MalformedRecords {
         int maxBytes = limit.getAsInt();
         long chunkBytes = batch.codec() == CompressionType.SNAPPY.id
                 ? SnappyCodec.checkSizes(batch.bytes().position(RecordBatch.HEADER_BYTES), maxBytes)
@@ -52,11 +59,13 @@ public final class KafkaRecordReader implements RecordReader {
         try (var reservation = memory.newReservation(MemoryAccount.Purpose.REQUEST)) {
             // a record may be as large as the chunk, and its memory must not be waited for while the chunk is held
             boolean hasLargeChunk = chunkBytes > MAX_SMALL_RECORD_BYTES;
+            if (hasLargeChunk && chunkBytes > maxRecordBytes) return false;
             if (hasLargeChunk) reserve(reservation, chunkBytes, needsContent ? 2 * chunkBytes : chunkBytes);
             try (var records = new LogRecordParser(batch, maxBytes)) {
                 while (records.next()) {
                     boolean isLarge =
                             needsContent && batch.isCompressed() && records.sizeBytes() > MAX_SMALL_RECORD_BYTES;
+                    if (isLarge && records.sizeBytes() > maxRecordBytes) return false;
                     if (isLarge && records.sizeBytes() > reservation.bytes()) {
                         reservation.resize(0);
                         reserve(reservation, records.sizeBytes(), records.sizeBytes() + chunkBytes);
@@ -65,6 +74,7 @@ public final class KafkaRecordReader implements RecordReader {
                 }
             }
         }
+        return true;
     }
 
     /// Takes `wantedBytes`, or the most that one reservation can have if that is at least `minBytes`.

@@ -26,12 +26,15 @@ final class SnappyCodec implements KafkaBatchDecompressor.Codec {
     /// Larger chunks get memory of their own.
     private static final int REUSED_BYTES = 512 << 10;
 
+    /// Event loops decompress up to this size, and must not wait for memory.
+    private static final int MAX_UNCHARGED_BYTES = 8 << 20;
+
     /// snappy's highest compression ratio is 64 bytes in 3.
     private static final int MAX_RATIO = 22;
 
     private final ByteBuffer reused = ByteBuffer.allocateDirect(REUSED_BYTES);
 
-    /// For a larger chunk. It is not on the heap, but the JVM allows only as much direct memory as heap.
+    /// For a large chunk. It is not on the heap, but the JVM allows only as much direct memory as heap.
     private final Reservation memory;
 
     private ByteBuffer compressed = reused;
@@ -107,7 +110,7 @@ final class SnappyCodec implements KafkaBatchDecompressor.Codec {
                 throw malformed("%d bytes cannot be %d".formatted(chunk.remaining(), bytes));
             if (bytes > maxBytes) throw new RecordsTooLarge(maxBytes);
             memory.close();
-            if (bytes > REUSED_BYTES) memory.growOrThrow(bytes, "a chunk of snappy");
+            if (bytes > MAX_UNCHARGED_BYTES) memory.growOrThrow(bytes, "a chunk of snappy");
             var piece = bytes <= REUSED_BYTES ? reused.clear() : ByteBuffer.allocateDirect(bytes);
             Snappy.uncompress(chunk, piece);
             return piece;

@@ -1,9 +1,11 @@
 package io.millrace.wire.record;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.metrics.NoMemoryException;
@@ -66,6 +68,7 @@ class KafkaRecordReaderTest {
         assertEquals(0, memory.workBytes());
 
         memory.track(() -> 80_000_000);
+        assertFalse(charging.readUpTo(sent, 2_000_000, _ -> fail("the record was decompressed")));
         assertTrue(assertThrows(NoMemoryException.class, () -> charging.read(sent, _ -> {}))
                 .isLasting());
     }
