@@ -91,11 +91,13 @@ final class StrainedNode implements AutoCloseable {
         return false;
     }
 
-    /// The bystander has a connection to each of the two event loops. Its last write begins after the response.
+    /// The bystander has a connection to each of the two event loops. Its first write ends before the request, so
+    /// its partition is awake. Its last write begins after the response.
     private String writeDuring(Callable<String> request, List<String> problems) {
         long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         try (var first = RawConnection.connect(broker.port(), TIMEOUT);
                 var second = RawConnection.connect(broker.port(), TIMEOUT)) {
+            write(first, problems);
             var response = new FutureTask<>(request);
             Thread.ofPlatform().daemon().start(response);
             while (System.nanoTime() - deadlineNs < 0) {

@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -86,9 +88,14 @@ final class RecordLosses {
             if (lost.isZero()) continue;
             boolean isExpiry = cutoff instanceof Cutoff.Expired;
             if (!isExpiry) addRecords(topic, lost, cutoff);
+            var qualifiers = new HashMap<String, String>();
             for (var reader : readersOf(topic))
                 if (!isExpiry || reader.group.isShared())
-                    addUnread(reader, unread(reader, topic, firstKept), qualifier(reader.topic, cutoff), cutoff.fate());
+                    addUnread(
+                            reader,
+                            unreadOf(lost, reader, topic, firstKept),
+                            qualifiers.computeIfAbsent(reader.topic, read -> qualifier(read, cutoff)),
+                            cutoff.fate());
             if (isExpiry && newQueues.contains(topic)) addJobsOfNewQueue(topic, lost, cutoff);
             if (!groups.isComplete()) addUnknownGroups();
         }
@@ -260,12 +267,35 @@ final class RecordLosses {
     /// @param measured the reader's topic, or the source of its view
     private Tally unread(Reader reader, String measured, Function<TopicPartition, @Nullable Long> end)
             throws InterruptedException {
-        var jobs = groups.jobs().getOrDefault(reader.group.group(), Map.of());
-        return count(measured, each -> {
-            var count = countBetween(each, reader.position(each), end.apply(each), reader.emptyRange(each));
-            var unfinished = jobs.get(new TopicPartition(reader.topic, each.partition()));
-            return count == null || unfinished == null ? count : Long.valueOf(Math.min(count, unfinished));
-        });
+        return count(measured, each -> unreadIn(each, reader, end.apply(each)));
+    }
+
+    /// The same, given all records before these ends. It looks only at the partitions in which the reader has a
+    /// position, so that many groups of a wide topic do not cost their product.
+    private Tally unreadOf(Tally all, Reader reader, String measured, Function<TopicPartition, @Nullable Long> end) {
+        var begun = Stream.of(reader.group.committed(), reader.group.progress(), jobsOf(reader))
+                .flatMap(positions -> positions.keySet().stream())
+                .filter(each -> each.topic().equals(reader.topic))
+                .map(each -> new TopicPartition(measured, each.partition()))
+                .filter(topics.bounds().endOffsets()::containsKey)
+                .collect(Collectors.toSet());
+        long read = 0;
+        for (var each : begun) {
+            var records = countBetween(each, 0, end.apply(each));
+            var unread = unreadIn(each, reader, end.apply(each));
+            if (records != null && unread != null) read += records - unread;
+        }
+        return new Tally(all.known() - read, all.isComplete());
+    }
+
+    private @Nullable Long unreadIn(TopicPartition partition, Reader reader, @Nullable Long end) {
+        var count = countBetween(partition, reader.position(partition), end, reader.emptyRange(partition));
+        var unfinished = jobsOf(reader).get(new TopicPartition(reader.topic, partition.partition()));
+        return count == null || unfinished == null ? count : Long.valueOf(Math.min(count, unfinished));
+    }
+
+    private Map<TopicPartition, Long> jobsOf(Reader reader) {
+        return groups.jobs().getOrDefault(reader.group.group(), Map.of());
     }
 
     private void addUnread(Reader reader, Tally unread, String qualifier, String fate) {
