@@ -153,8 +153,11 @@ public final class GroupCoordinator
         coordinators.onMetadataUpdate(shard);
         consumerRetention.onMetadataUpdate(shard);
         var delta = shard.image().deltaSince(before);
-        for (var topic : delta.deleted()) executeOn(shard, new GroupCommand.TopicDeleted(topic.name(), topic.id()));
-        for (var view : delta.deletedViews()) executeOn(shard, new GroupCommand.TopicDeleted(view.name(), view.id()));
+        var deleted = new ArrayList<GroupCommand.TopicDeleted>();
+        for (var topic : delta.deleted()) deleted.add(new GroupCommand.TopicDeleted(topic.name(), topic.id()));
+        for (var view : delta.deletedViews()) deleted.add(new GroupCommand.TopicDeleted(view.name(), view.id()));
+        for (var coordinator : coordinators.coordinatorsOn(shard))
+            coordinator.executeConcerning(deleted, GroupStateMachine::concerningDeletions);
         clusterView(shard).metadataChanged(delta).ifPresent(changed -> executeOn(shard, changed));
         if (delta.nodesChanged()) pausingBrokers.of(shard).refresh();
     }

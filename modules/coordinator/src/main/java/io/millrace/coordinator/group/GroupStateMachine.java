@@ -94,10 +94,13 @@ import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.statemachine.Decision;
 import io.millrace.model.statemachine.StateMachine;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -232,6 +235,18 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
     /// The number of groups.
     public int size() {
         return groups.size();
+    }
+
+    /// Tells whether any group has offsets or state in a deleted topic.
+    public Predicate<TopicDeleted> concerningDeletions() {
+        var names = new HashSet<String>();
+        var ids = new HashSet<Uuid>();
+        for (var group : groups.values()) {
+            names.addAll(group.offsets().topics());
+            if (group instanceof ShareGroup shared)
+                ids.addAll(shared.statePartitions().topics().keySet());
+        }
+        return deleted -> names.contains(deleted.topic()) || ids.contains(deleted.topicId());
     }
 
     public GroupMemory memory() {

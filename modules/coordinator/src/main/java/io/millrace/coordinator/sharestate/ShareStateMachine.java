@@ -27,6 +27,8 @@ import io.millrace.model.statemachine.StateMachine;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The share coordinator of one shard (one partition of `__share_group_state`): stores how far share groups are in
@@ -257,6 +259,12 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
         batchCount = batches;
         long withBatches = usedBytes + (long) addedBatches * ShareState.BATCH_BYTES;
         usedBytes = withBatches + addedStates * stateBytes(partition.group());
+    }
+
+    /// Tells whether any group has a state in a deleted topic.
+    public Predicate<TopicDeleted> concerningDeletions() {
+        var ids = states.keySet().stream().map(SharePartition::topicId).collect(Collectors.toSet());
+        return deleted -> ids.contains(deleted.topicId());
     }
 
     /// From 100 on, new states are refused. Any thread.

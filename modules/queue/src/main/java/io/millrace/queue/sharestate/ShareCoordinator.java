@@ -7,7 +7,9 @@ import io.millrace.coordinator.sharestate.ShareRecord;
 import io.millrace.coordinator.sharestate.ShareResponse;
 import io.millrace.coordinator.sharestate.ShareStateMachine;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.image.TopicView;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.ClientState;
@@ -29,7 +31,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
-import org.apache.kafka.common.Uuid;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -66,14 +68,14 @@ public final class ShareCoordinator {
     public void onMetadataUpdate(Shard shard, ClusterImage before) {
         coordinators.onMetadataUpdate(shard);
         var delta = shard.image().deltaSince(before);
-        for (var topic : delta.deleted()) onDeleted(shard, topic.id());
-        for (var view : delta.deletedViews()) onDeleted(shard, view.id());
-    }
-
-    private void onDeleted(Shard shard, Uuid topicId) {
-        if (shard.image().readableTopic(topicId).isPresent()) return;
-        var deleted = new ShareCommand.TopicDeleted(topicId);
-        coordinators.coordinatorsOn(shard).forEach(coordinator -> coordinator.execute(deleted));
+        var deleted = Stream.concat(
+                        delta.deleted().stream().map(Topic::id),
+                        delta.deletedViews().stream().map(TopicView::id))
+                .filter(id -> shard.image().readableTopic(id).isEmpty())
+                .map(ShareCommand.TopicDeleted::new)
+                .toList();
+        for (var coordinator : coordinators.coordinatorsOn(shard))
+            coordinator.executeConcerning(deleted, ShareStateMachine::concerningDeletions);
     }
 
     /// Closes the shard's coordinators and clients when the node shuts down. Called on the shard's loop.

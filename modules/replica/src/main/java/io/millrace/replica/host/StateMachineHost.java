@@ -84,6 +84,7 @@ public final class StateMachineHost<C, R, A> {
     private Errors refusalCode = Errors.COORDINATOR_LOAD_IN_PROGRESS;
     private boolean isClosed;
     private boolean isDeadlineScheduled;
+    private boolean isReleasing;
 
     /// When the host last found that it could not respond.
     private long unavailableAtNs;
@@ -366,10 +367,18 @@ public final class StateMachineHost<C, R, A> {
         return unwritten.isEmpty() ? log.endOffset() : NOT_WRITTEN;
     }
 
+    /// A response may lead to a further request, which calls this method again. That call leaves the responses to
+    /// the running loop, so that thousands of them cannot overflow the stack.
     private void releaseCommitted() {
-        while (!awaitingCommit.isEmpty() && awaitingCommit.peek().commitOffset <= highWatermark) {
-            var next = awaitingCommit.poll();
-            next.promise.complete(next.response);
+        if (isReleasing) return;
+        isReleasing = true;
+        try {
+            while (!awaitingCommit.isEmpty() && awaitingCommit.peek().commitOffset <= highWatermark) {
+                var next = awaitingCommit.poll();
+                next.promise.complete(next.response);
+            }
+        } finally {
+            isReleasing = false;
         }
         while (!pendingTasks.isEmpty() && pendingTasks.peek().commitOffset <= highWatermark) {
             taskExecutor.run(pendingTasks.poll().task).thenAccept(this::execute);

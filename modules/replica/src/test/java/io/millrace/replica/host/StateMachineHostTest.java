@@ -129,6 +129,17 @@ class StateMachineHostTest {
     }
 
     @Test
+    void manyResponsesThatLeadToFurtherRequestsDoNotOverflowTheStack() throws IOException {
+        open();
+        var last = new ArrayList<Promise<String>>();
+        for (int i = 0; i < 50_000; i++)
+            last.add(host.submit(Count::new).flatMap(_ -> host.submit(CountingStateMachine.GetCount::new)));
+        host.flush();
+        host.onHighWatermark(log.endOffset());
+        assertEquals("50000", last.getLast().value());
+    }
+
+    @Test
     void theLogGetsTheRecordsOfEachDecision() throws IOException {
         open();
         host.execute(new CountingStateMachine.TaskDone(3));

@@ -28,7 +28,9 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -219,6 +221,15 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
 
     public void execute(C command) {
         host.execute(command);
+    }
+
+    /// Executes those of the commands that may concern the state. Each of them reads all of it, so thousands of
+    /// them would block the loop.
+    ///
+    /// @param concerns reads the state once, and then tells which commands would change it
+    public <D extends C> void executeConcerning(List<D> commands, Function<M, Predicate<D>> concerns) {
+        Predicate<D> isNeeded = commands.size() > 1 && isLoaded ? concerns.apply(stateMachine) : _ -> true;
+        for (var command : commands) if (isNeeded.test(command)) execute(command);
     }
 
     void close(Errors code) {

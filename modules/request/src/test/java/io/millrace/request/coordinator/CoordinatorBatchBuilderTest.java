@@ -2,7 +2,7 @@ package io.millrace.request.coordinator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.disk.TestClock;
+import io.millrace.request.ManualClock;
 import io.millrace.request.WordCountCoordinator;
 import java.util.Collections;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +13,8 @@ class CoordinatorBatchBuilderTest {
     @ParameterizedTest
     @CsvSource({"a, 2", "-, 1"})
     void aLargeDecisionIsSplitOnlyBetweenIndependentRecords(String letter, int batches) {
-        var builder = new CoordinatorBatchBuilder<>(new WordCountCoordinator(), new CoordinatorClock(new TestClock()));
+        var builder =
+                new CoordinatorBatchBuilder<>(new WordCountCoordinator(), new CoordinatorClock(new ManualClock()));
         builder.add(Collections.nCopies(5, letter.repeat(1 << 20)));
         assertEquals(batches, builder.batches().size());
     }
