@@ -128,7 +128,6 @@ class MemoryAccountTest {
                     try (var reservation = request()) {
                         assertTrue(reservation.growWithin(1L << random.nextInt(10, 27), Duration.ofMinutes(1)));
                         most = Math.max(most, account.workBytes());
-                        Thread.yield();
                     }
                 }
                 return most;
