@@ -85,6 +85,7 @@ public final class Shard {
     /// @return NONE, or the error code of Kafka's AlterReplicaLogDirs
     public Promise<Errors> moveToLogDir(Uuid topic, int index, Path dir) {
         return replica(topic, index) instanceof DormantReplica
+                        && context.logDirectories().find(dir) != null
                 ? find(topic, index).map(_ -> startMove(topic, index, dir))
                 : Promise.completed(startMove(topic, index, dir));
     }

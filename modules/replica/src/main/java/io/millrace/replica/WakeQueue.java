@@ -83,7 +83,7 @@ final class WakeQueue {
         if (!(slot.state() instanceof ReplicaState.Dormant(var replica))) return true;
         int replicas = replica.state().replicas().size();
         long bytes = PartitionMemory.ACTIVE_REPLICA_BYTES * shardCount.getAsInt();
-        if (!heap.isFullWith(bytes * opening.size() * (replicas - 1))) inReserve.clear();
+        if (!heap.isFullBesideWorkWith(bytes * opening.size() * (replicas - 1))) inReserve.clear();
         else if (bytes * inReserve.size() * replicas < heap.heapBytes() / RESERVE_DIVISOR) inReserve.add(slot);
         else return false;
         opening.add(slot);

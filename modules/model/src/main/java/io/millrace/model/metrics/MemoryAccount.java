@@ -73,6 +73,10 @@ public final class MemoryAccount {
     /// The part of `workBytes` for [Purpose#OPTIONAL].
     private final AtomicLong optionalBytes = new AtomicLong();
 
+    /// The part of `workBytes` in large reservations. If the state has grown since they were made, they may exceed
+    /// the limit, and the reserves then begin above them.
+    private final AtomicLong largeBytes = new AtomicLong();
+
     /// The reservations that wait, oldest first. Small reservations do not queue behind large reservations.
     /// Guarded by this object.
     private final SequencedSet<Reservation> smallWaiters = new LinkedHashSet<>();
@@ -135,6 +139,11 @@ public final class MemoryAccount {
     /// Whether the limit for state would be reached with so many more bytes.
     public boolean isFullWith(long addedBytes) {
         return addedBytes >= freeBytes();
+    }
+
+    /// The same for state that can wait until large work has ended, such as a dormant partition.
+    public boolean isFullBesideWorkWith(long addedBytes) {
+        return isFullWith(addedBytes + Math.max(0, workBytes.get() - guaranteedBytes));
     }
 
     /// How full a kind of state counts as that has used `ownPercent` of its own limit: at least 100 while the
@@ -204,7 +213,10 @@ public final class MemoryAccount {
     /// Adding up the state takes microseconds, so it is left out while the guaranteed memory is enough.
     private boolean tryAdd(AtomicLong used, long bytes, long usableReserve, int divisor) {
         return addUpTo(used, bytes, (guaranteedBytes + usableReserve) / divisor)
-                || addUpTo(used, bytes, (workLimitBytes(stateBytes()) + usableReserve) / divisor);
+                || addUpTo(
+                        used,
+                        bytes,
+                        (Math.max(workLimitBytes(stateBytes()), largeBytes.get()) + usableReserve) / divisor);
     }
 
     private static boolean addUpTo(AtomicLong used, long bytes, long limit) {
@@ -231,6 +243,12 @@ public final class MemoryAccount {
 
     private long percentOfHeap(int percent) {
         return heapBytes / 100 * percent;
+    }
+
+    /// A reservation has changed its size.
+    void onResized(Purpose purpose, long beforeBytes, long nowBytes) {
+        long added = (isLarge(purpose, nowBytes) ? nowBytes : 0) - (isLarge(purpose, beforeBytes) ? beforeBytes : 0);
+        if (added != 0 && heapBytes > 0) largeBytes.addAndGet(added);
     }
 
     /// Charges `bytes` whether they fit or not; negative to release them.

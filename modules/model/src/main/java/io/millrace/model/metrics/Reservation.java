@@ -34,7 +34,7 @@ public final class Reservation implements AutoCloseable {
     public boolean tryGrow(long added) {
         if (added == 0) return true;
         if (!account.tryCharge(purpose, added, bytes + added)) return false;
-        bytes += added;
+        setBytes(bytes + added);
         return true;
     }
 
@@ -50,7 +50,7 @@ public final class Reservation implements AutoCloseable {
     /// Like [#tryGrow], but ahead of the reservations that wait. For work that they may be waiting for.
     public boolean tryGrowFirst(long added) {
         if (!account.chargeIfFree(purpose, added, bytes + added)) return false;
-        bytes += added;
+        setBytes(bytes + added);
         return true;
     }
 
@@ -115,7 +115,7 @@ public final class Reservation implements AutoCloseable {
     public boolean stopWaiting() {
         if (!isWaiting) return false;
         boolean isGranted = !account.dequeue(this);
-        if (isGranted) bytes += awaitedBytes;
+        if (isGranted) setBytes(bytes + awaitedBytes);
         isWaiting = false;
         return isGranted;
     }
@@ -124,12 +124,17 @@ public final class Reservation implements AutoCloseable {
     /// work then waits until they are released.
     public void resize(long total) {
         long added = total - bytes;
-        bytes = total;
+        setBytes(total);
         if (total < keptBytes) {
             account.releaseKept(keptBytes - total);
             keptBytes = total;
         }
         account.add(purpose, added);
+    }
+
+    private void setBytes(long total) {
+        account.onResized(purpose, bytes, total);
+        bytes = total;
     }
 
     /// Releases so many bytes, or all if it has fewer.

@@ -50,6 +50,15 @@ class MemoryAccountTest {
     }
 
     @Test
+    void smallWorkKeepsItsReserveWhenTheStateGrowsBesideLargeWork() {
+        assertTrue(request().tryGrow(100 * MB));
+        assertTrue(account.isFullBesideWorkWith(200 * MB));
+        state.set(250 * MB);
+        assertEquals(0, fill(Purpose.REQUEST, MB));
+        assertEquals(10 * MB, fill(Purpose.REQUEST, 1_000), 0.1 * MB);
+    }
+
+    @Test
     void workDoesNotKeepStateOut() {
         state.set(100 * MB);
         fill(Purpose.REQUEST, MB);
