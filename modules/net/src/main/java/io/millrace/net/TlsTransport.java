@@ -17,6 +17,7 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLKeyException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLProtocolException;
 import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 import org.slf4j.Logger;
@@ -29,9 +30,8 @@ import org.slf4j.LoggerFactory;
 /// the socket did not accept. An idle connection keeps none of these.
 ///
 /// The handshake is part of reading: [#read] returns 0 until it is complete. Its key operations run on other
-/// threads ([SetupQueue]), and meanwhile the connection is not read. A second handshake on a connection (renegotiation,
-/// which
-/// only TLS 1.2 has) is refused.
+/// threads ([SetupQueue]), and meanwhile the connection is not read. A second handshake on a connection
+/// (renegotiation, which only TLS 1.2 has) is refused.
 final class TlsTransport implements Transport {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsTransport.class);
@@ -124,8 +124,15 @@ final class TlsTransport implements Transport {
         try {
             return decrypt(input.flip(), first, second);
         } catch (SSLException e) {
-            throw isEstablished ? e : new SSLException("the TLS handshake failed: " + e.getMessage(), e);
+            throw isEstablished ? e : new SSLException("the TLS handshake failed: " + reasonOf(e), e);
         }
+    }
+
+    /// For a record that cannot be decrypted, only the cause says what is wrong.
+    private static String reasonOf(SSLException failure) {
+        return failure instanceof SSLProtocolException && failure.getCause() != null
+                ? "%s (%s)".formatted(failure.getMessage(), failure.getCause())
+                : String.valueOf(failure.getMessage());
     }
 
     /// Decrypts complete records, and performs the handshake. Returns the number of bytes for the reader, -1 at

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -126,6 +128,29 @@ class OverloadScenario {
                     .find());
             assertTrue(metrics.contains("millrace_memory_bytes{use=\"available\"}"));
         }
+    }
+
+    @Test
+    void slowUploadsDoNotKeepMemoryThatOthersNeed() throws IOException {
+        var head = "POST /api/v1/topics/small/messages HTTP/1.1\r\nHost: 127.0.0.1\r\n"
+                + "Content-Type: application/octet-stream\r\nContent-Length: 29000000\r\n\r\n";
+        var uploads = new ArrayList<Socket>();
+        for (int i = 0; i < 3; i++) {
+            var upload = RawConnection.connect(broker.httpUri("/").getPort(), TIMEOUT);
+            connections.add(upload);
+            upload.sendRaw(ByteBuffer.wrap(head.getBytes(StandardCharsets.UTF_8)));
+            upload.sendRaw(ByteBuffer.allocate(3 << 20));
+            uploads.add(upload.socket());
+        }
+        var status = Await.value("a response", TIMEOUT, () -> {
+            for (var upload : uploads) {
+                var in = upload.getInputStream();
+                if (in.available() > 0) return Optional.of(new String(in.readNBytes(12), StandardCharsets.UTF_8));
+                upload.getOutputStream().write(0);
+            }
+            return Optional.empty();
+        });
+        assertEquals("HTTP/1.1 408", status);
     }
 
     @Test

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /// The file I/O threads of one log directory:
 /// - one for commits
 /// - one for background syncs and timers
-/// - a small pool that reads cold pages, opens logs and deletes files
-/// - a pool that creates logs, and a larger one that closes all of them; both mostly wait for the disk
+/// - a small pool that reads cold pages, recovers logs and deletes files
+/// - a pool that creates and wakes logs, and a larger one that closes all of them; both mostly wait for the disk
 ///
 /// They are platform threads, because on a machine with few cores a sync would be delayed by busy virtual
 /// threads. They are never interrupted, because an interrupt closes the `FileChannel` for all its users.

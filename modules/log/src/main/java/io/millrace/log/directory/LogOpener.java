@@ -79,7 +79,8 @@ final class LogOpener {
         this.wakeWaits = new WakeWaits(logDir.stallDetector());
         this.isPageCacheSuspect = isPageCacheSuspect;
         this.unknownLogs = new BatchQueue<>(logDir.fileIoExecutor()::runBlocking, this::createMissing, this::reject);
-        this.smallLogs = new BatchQueue<>(logDir.fileIoExecutor()::run, this::openAll, this::reject);
+        // not behind the decompression of large records, which would look like a disk that hangs
+        this.smallLogs = new BatchQueue<>(logDir.fileIoExecutor()::runBlocking, this::openAll, this::reject);
     }
 
     /// See [LogDirectory#openLog].
@@ -123,7 +124,8 @@ final class LogOpener {
 
     /// A recovery may take minutes, so no other log waits for it.
     private void openAlone(Opening opening) {
-        submit(logDir.fileIoExecutor()::run, opening, () -> openAll(List.of(opening)));
+        var threads = logDir.fileIoExecutor();
+        submit(opening.isWake ? threads::runBlocking : threads::run, opening, () -> openAll(List.of(opening)));
     }
 
     private void submit(Executor threads, Opening opening, Runnable task) {

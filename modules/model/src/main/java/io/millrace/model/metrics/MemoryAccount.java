@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -87,6 +88,9 @@ public final class MemoryAccount {
     private volatile int waiterCount;
 
     private volatile boolean hasLargeWaiters;
+
+    /// See [Reservation#growOrThrow].
+    private final AtomicBoolean hasBlockedThread = new AtomicBoolean();
 
     /// @param heapBytes 0 for no limit
     public MemoryAccount(long heapBytes) {
@@ -185,10 +189,9 @@ public final class MemoryAccount {
         return waiterCount > 0;
     }
 
-    /// Charges `bytes` more to a reservation that then has `totalBytes`, if they fit. A large reservation does not
-    /// overtake those that wait.
+    /// Charges `bytes` more to a reservation that then has `totalBytes`, if they fit and it is its turn.
     boolean tryCharge(Purpose purpose, long bytes, long totalBytes) {
-        return !(hasLargeWaiters && isLarge(purpose, totalBytes)) && chargeIfFree(purpose, bytes, totalBytes);
+        return !(hasLargeWaiters && takesTurns(purpose, totalBytes)) && chargeIfFree(purpose, bytes, totalBytes);
     }
 
     boolean chargeIfFree(Purpose purpose, long bytes, long totalBytes) {
@@ -236,6 +239,12 @@ public final class MemoryAccount {
         return reserveBytes - Math.min(totalBytes, reserveBytes / LEFT_FREE_FACTOR) * LEFT_FREE_FACTOR;
     }
 
+    /// Whether a reservation queues behind the large waiters. Ordinary requests do not, such as those for the
+    /// metadata of thousands of topics: they would wait for seconds although their memory is free.
+    private boolean takesTurns(Purpose purpose, long totalBytes) {
+        return purpose != Purpose.NODE && totalBytes >= reserveBytes;
+    }
+
     /// Whether a reservation may use none of the reserves.
     private boolean isLarge(Purpose purpose, long totalBytes) {
         return purpose != Purpose.NODE && totalBytes >= reserveBytes / LEFT_FREE_FACTOR;
@@ -260,9 +269,17 @@ public final class MemoryAccount {
         if (bytes < 0 && hasWaiters()) grant();
     }
 
+    boolean tryBlockThread() {
+        return hasBlockedThread.compareAndSet(false, true);
+    }
+
+    void unblockThread() {
+        hasBlockedThread.set(false);
+    }
+
     void enqueue(Reservation waiter) {
         synchronized (this) {
-            (isLarge(waiter.purpose(), waiter.bytes() + waiter.awaitedBytes()) ? largeWaiters : smallWaiters)
+            (takesTurns(waiter.purpose(), waiter.bytes() + waiter.awaitedBytes()) ? largeWaiters : smallWaiters)
                     .add(waiter);
             countWaiters();
         }

@@ -71,16 +71,21 @@ public final class Reservation implements AutoCloseable {
         return stopWaiting();
     }
 
-    /// The same for a file thread. It does not wait for long, since the holder of the memory may need a file
-    /// thread.
+    /// The same for a file thread. Small writes and reads need these threads too, and so may the holder of the
+    /// memory. So only one thread of the node waits at a time, and not for long.
     ///
     /// @param what such as "a record"
     /// @throws NoMemoryException if the bytes do not come
     public void growOrThrow(long added, String what) {
-        try {
-            if (growWithin(added, FILE_THREAD_TIMEOUT)) return;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        if (tryGrow(added)) return;
+        if (account.tryBlockThread()) {
+            try {
+                if (growWithin(added, FILE_THREAD_TIMEOUT)) return;
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            } finally {
+                account.unblockThread();
+            }
         }
         throw new NoMemoryException(what, added, !canGrow(added));
     }

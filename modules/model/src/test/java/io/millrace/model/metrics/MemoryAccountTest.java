@@ -2,6 +2,7 @@ package io.millrace.model.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.metrics.MemoryAccount.Purpose;
@@ -99,9 +100,9 @@ class MemoryAccountTest {
         var granted = new ArrayList<String>();
         var first = request();
         first.startWaiting(100 * MB, () -> granted.add("first"));
-        assertFalse(request().tryGrow(MB));
-        request().startWaiting(MB, () -> granted.add("second"));
-        assertTrue(request().tryGrow(1_000));
+        assertFalse(request().tryGrow(20 * MB));
+        request().startWaiting(20 * MB, () -> granted.add("second"));
+        assertTrue(request().tryGrow(5 * MB));
         assertEquals(List.of(), granted);
 
         running.close();
@@ -116,9 +117,23 @@ class MemoryAccountTest {
         var first = request();
         first.startWaiting(100 * MB, () -> {});
         var second = request();
-        second.startWaiting(MB, () -> {});
+        second.startWaiting(20 * MB, () -> {});
         assertFalse(first.stopWaiting());
         assertTrue(second.stopWaiting());
+    }
+
+    @Test
+    void onlyOneFileThreadWaitsAtATime() throws Exception {
+        var running = request();
+        assertTrue(running.tryGrow(100 * MB));
+        try (var threads = Executors.newSingleThreadExecutor()) {
+            var first = threads.submit(() -> request().growOrThrow(100 * MB, "a record"));
+            while (!account.hasWaiters() && !first.isDone()) Thread.onSpinWait();
+            assertFalse(assertThrows(NoMemoryException.class, () -> request().growOrThrow(100 * MB, "a record"))
+                    .isLasting());
+            running.close();
+            first.get();
+        }
     }
 
     @Test

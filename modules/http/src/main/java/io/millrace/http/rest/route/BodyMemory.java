@@ -18,6 +18,8 @@ public final class BodyMemory implements AutoCloseable {
     /// Beyond this size, memory is reserved in steps of this size.
     private static final int STEP_BYTES = 64 << 10;
 
+    private static final int MAX_ORDINARY_BYTES = 1 << 20;
+
     private final MemoryAccount account;
     private final WorkMemory memory;
     private long usedBytes;
@@ -77,6 +79,12 @@ public final class BodyMemory implements AutoCloseable {
         lastResult = memory.reserve(totalBytes);
         if (lastResult == Result.RESERVED) reservedBytes = totalBytes;
         return lastResult == Result.RESERVED;
+    }
+
+    /// Whether the request has much memory, and little is left for others.
+    boolean holdsUpOthers() {
+        return reservedBytes > MAX_ORDINARY_BYTES
+                && (account.hasWaiters() || account.availableBytes() < account.maxReservationBytes() / 2);
     }
 
     /// Why the request has not got its memory.

@@ -23,6 +23,28 @@ public final class RequestBodies {
 
     private static final long UNKNOWN = Long.MAX_VALUE;
 
+    /// While memory is short, a client must send [#MIN_BYTES] of a large body in this time.
+    private static final long PACE_NS = 3_000_000_000L;
+
+    private static final int MIN_BYTES = 1 << 20;
+
+    /// Finds out whether a client sends slowly.
+    private static final class Pace {
+        private long sinceNs;
+        private int sinceBytes;
+
+        Pace(long nowNs) {
+            sinceNs = nowNs;
+        }
+
+        boolean isSlow(int receivedBytes, long nowNs) {
+            if (receivedBytes - sinceBytes < MIN_BYTES) return nowNs - sinceNs > PACE_NS;
+            sinceNs = nowNs;
+            sinceBytes = receivedBytes;
+            return false;
+        }
+    }
+
     private final int maxBytes;
 
     /// @param maxBytes of one body
@@ -41,11 +63,13 @@ public final class RequestBodies {
             var body = new byte[0];
             int size = 0;
             int read = 0;
+            var pace = new Pace(System.nanoTime());
             while (read >= 0 && size < length) {
                 if (size == body.length) body = resize(body, capacityAfter(size, length), memory);
                 read = in.read(body, size, body.length - size);
                 size += Math.max(0, read);
                 if (size > maxBytes) throw tooLarge();
+                if (size < length && pace.isSlow(size, System.nanoTime()) && memory.holdsUpOthers()) throw tooSlow();
             }
             return size == body.length ? body : resize(body, size, memory);
         } catch (ZipException | EOFException e) {
@@ -91,6 +115,14 @@ public final class RequestBodies {
         var length = headers.getFirst("Content-Length");
         if (length == null) return exchange.getProtocol().startsWith("HTTP/1") ? 0 : UNKNOWN;
         return Long.parseLong(length); // the server has refused others
+    }
+
+    private static Problem tooSlow() {
+        return Problem.of(
+                408,
+                "too slow",
+                "the body arrives too slowly while other requests need its memory",
+                "send it again, or send less at once");
     }
 
     private Problem tooLarge() {
