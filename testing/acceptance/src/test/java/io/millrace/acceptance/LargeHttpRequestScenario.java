@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -80,6 +81,7 @@ class LargeHttpRequestScenario {
 
     @Test
     @Tag("nightly")
+    @Timeout(90 * 60)
     void allLargeRequestsAreAnsweredOrRefused() throws Exception {
         var wanted = Pattern.compile(System.getProperty("acceptance.requests", ""));
         for (var request : inOrder(allRequests()))

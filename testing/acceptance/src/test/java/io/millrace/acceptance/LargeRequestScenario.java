@@ -65,8 +65,8 @@ class LargeRequestScenario {
     /// Below the default of `socket.request.max.bytes`.
     private static final int MAX_FRAME_BYTES = 99 << 20;
 
-    /// Of a larger response, only the size is shown.
-    private static final int MAX_PARSED_RESPONSE_BYTES = 1 << 20;
+    /// Of a larger response, only the size is shown: Kafka's client takes minutes to parse some of them.
+    private static final int MAX_PARSED_RESPONSE_BYTES = 1 << 18;
 
     private final StrainedNode node = new StrainedNode(Map.of(
             "delegation.token.secret.key",

@@ -1,5 +1,6 @@
 package io.millrace.broker.admin;
 
+import io.millrace.config.DescribedSetting;
 import io.millrace.config.ViewSettings;
 import io.millrace.metadata.command.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.command.ControllerResponse.CreatedTopic;
@@ -7,6 +8,7 @@ import io.millrace.metadata.command.ControllerResponse.TopicsCreated;
 import io.millrace.metadata.command.TopicCommand.Assignment;
 import io.millrace.metadata.command.TopicCommand.CreateTopics;
 import io.millrace.metadata.command.TopicCommand.NewTopic;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.Promise;
@@ -92,7 +94,8 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
                             results.put(topic.name(), refused(context, topic.name(), Errors.NOT_CONTROLLER, message));
                         return Promise.completed(response(request, results));
                     }
-                    created.forEach(topic -> results.put(topic.name(), result(context, topic)));
+                    var settings = new SettingsOfTopics(context.image());
+                    created.forEach(topic -> results.put(topic.name(), result(context, topic, settings)));
                     if (request.validateOnly()) return Promise.completed(response(request, results));
                     var ids = created.stream()
                             .filter(topic -> topic.topic() != null)
@@ -166,7 +169,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
                 configs);
     }
 
-    private CreatableTopicResult result(RequestContext context, CreatedTopic created) {
+    private CreatableTopicResult result(RequestContext context, CreatedTopic created, SettingsOfTopics settings) {
         var topic = created.topic();
         if (topic == null) return refused(context, created.name(), created.code(), created.message());
         int replicas = topic.partitions().getFirst().replicas().size();
@@ -175,24 +178,44 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
                 .setTopicId(topic.id())
                 .setNumPartitions(topic.partitions().size())
                 .setReplicationFactor((short) replicas)
-                .setConfigs(configs(context, created, replicas));
+                .setConfigs(settings.of(created, replicas));
     }
 
-    private List<CreatableTopicConfigs> configs(RequestContext context, CreatedTopic created, int replicas) {
-        var described = created.configs().containsKey(ViewSettings.SOURCE.name())
-                ? EffectiveConfig.describeView(created.configs())
-                : configs.describeTopic(context.image(), created.configs(), replicas);
-        var listing = new SettingListing(configs);
-        return described.stream()
-                .map(setting ->
-                        listing.list(context.image(), ConfigResource.topic(created.name()), created.configs(), setting))
-                .map(entry -> new CreatableTopicConfigs()
-                        .setName(entry.name())
-                        .setValue(entry.value())
-                        .setReadOnly(entry.exposure() == ListedSetting.Exposure.DECLARED)
-                        .setConfigSource(entry.source().id())
-                        .setIsSensitive(false))
-                .toList();
+    /// Lists the settings of the topics of one request. Equal settings are worked out once,
+    /// and kept once.
+    private final class SettingsOfTopics {
+
+        private record Given(Map<String, String> settings, int replicas) {}
+
+        private final ClusterImage image;
+        private final SettingListing listing = new SettingListing(configs);
+        private final Map<CreatableTopicConfigs, CreatableTopicConfigs> entries = new HashMap<>();
+        private @Nullable Given latest;
+        private List<DescribedSetting> described = List.of();
+
+        SettingsOfTopics(ClusterImage image) {
+            this.image = image;
+        }
+
+        List<CreatableTopicConfigs> of(CreatedTopic created, int replicas) {
+            var given = new Given(created.configs(), replicas);
+            if (!given.equals(latest))
+                described = created.configs().containsKey(ViewSettings.SOURCE.name())
+                        ? EffectiveConfig.describeView(created.configs())
+                        : configs.describeTopic(image, created.configs(), replicas);
+            latest = given;
+            return described.stream()
+                    .map(setting ->
+                            listing.list(image, ConfigResource.topic(created.name()), created.configs(), setting))
+                    .map(entry -> new CreatableTopicConfigs()
+                            .setName(entry.name())
+                            .setValue(entry.value())
+                            .setReadOnly(entry.exposure() == ListedSetting.Exposure.DECLARED)
+                            .setConfigSource(entry.source().id())
+                            .setIsSensitive(false))
+                    .map(entry -> entries.computeIfAbsent(entry, _ -> entry))
+                    .toList();
+        }
     }
 
     private static CreatableTopicResult refused(
