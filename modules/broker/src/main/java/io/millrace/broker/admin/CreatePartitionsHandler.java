@@ -8,6 +8,7 @@ import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ConcurrencyLimiter;
 import io.millrace.request.ErrorMessages;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.PartitionHeapCheck;
@@ -30,6 +31,9 @@ public final class CreatePartitionsHandler
         implements ApiHandler<CreatePartitionsRequestData, CreatePartitionsResponseData> {
 
     private static final int FIRST_VERSION_WITH_STRICT_QUOTA = 3;
+
+    /// A check asks about every queue that is ordered by key, so the checks of further topics wait.
+    private static final int MAX_CHECKS_AT_A_TIME = 16;
 
     /// Finds out why a topic cannot grow to `count` partitions now, for a reason that the controller does not
     /// know.
@@ -54,15 +58,19 @@ public final class CreatePartitionsHandler
 
     @Override
     public Promise<CreatePartitionsResponseData> handle(RequestContext context, CreatePartitionsRequestData request) {
+        var limiter = new ConcurrencyLimiter(MAX_CHECKS_AT_A_TIME);
         var checks = request.topics().stream()
-                .map(topic -> newPartitions(topic).keepsOrder(context.image())
-                        ? splitting.findObstacle(context.shard(), topic.name(), topic.count())
-                        : keyOrder.findObstacle(context.shard(), topic.name(), topic.count()))
+                .map(topic -> limiter.submit(() -> findObstacle(context, topic), Optional::<String>empty))
                 .toList();
         return Promise.allOf(checks).flatMap(obstacles -> create(context, request, obstacles.iterator()));
     }
 
     /// @param obstacles one for each topic of the request
+    private Promise<Optional<String>> findObstacle(RequestContext context, CreatePartitionsTopic topic) {
+        var check = newPartitions(topic).keepsOrder(context.image()) ? splitting : keyOrder;
+        return check.findObstacle(context.shard(), topic.name(), topic.count());
+    }
+
     private Promise<CreatePartitionsResponseData> create(
             RequestContext context, CreatePartitionsRequestData request, Iterator<Optional<String>> obstacles) {
         var requested = new ArrayList<NewPartitions>();

@@ -1,7 +1,8 @@
 package io.millrace.metadata.image;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.GroupSettings;
 import io.millrace.config.OwnTopicPolicy;
-import io.millrace.config.TopicPolicy;
 import io.millrace.model.PartitionId;
 import io.millrace.model.PersistentTreeMap;
 import io.millrace.model.owner.OwnedObject;
@@ -53,7 +54,7 @@ public final class ClusterImage {
     private @Nullable Long hash;
 
     /// Null until it is needed. Threads may compute it at the same time; the list is immutable.
-    private @Nullable List<ConfigResource> configuredGroups;
+    private @Nullable List<ConfigResource> groupsOrderedByKey;
 
     ClusterImage(
             long index,
@@ -361,14 +362,17 @@ public final class ClusterImage {
         return configs.keySet();
     }
 
-    /// The groups among [#configuredResources]. Only the first call looks at all resources.
-    public List<ConfigResource> configuredGroups() {
-        var groups = configuredGroups;
+    /// The share groups that deliver in the order of keys. Only the first call looks at all resources.
+    public List<ConfigResource> groupsOrderedByKey() {
+        var groups = groupsOrderedByKey;
         if (groups != null) return groups;
         groups = List.copyOf(configs.keySet().stream()
                 .filter(resource -> resource.kind() == ConfigResource.Kind.GROUP)
+                .filter(group -> ConfigValues.of(config(group))
+                        .get(GroupSettings.SHARE_ORDER)
+                        .equals("key"))
                 .toList());
-        configuredGroups = groups;
+        groupsOrderedByKey = groups;
         return groups;
     }
 

@@ -2,8 +2,6 @@ package io.millrace.queue.sharestate;
 
 import static io.millrace.wire.operation.DeliveryCountsOperation.DELIVERY_COUNTS;
 
-import io.millrace.config.ConfigValues;
-import io.millrace.config.GroupSettings;
 import io.millrace.config.OwnTopicPolicy;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
@@ -98,10 +96,7 @@ public record KeyOrderCheck(ShareStateStore states, DelayedQueries delayed, Func
         for (var view : image.viewsOf(topic.id()))
             image.readableTopic(view.id()).ifPresent(readable::add);
         var candidates = new LinkedHashMap<SharePartition, Reader>();
-        for (var resource : image.configuredGroups()) {
-            if (!ConfigValues.of(image.config(resource))
-                    .get(GroupSettings.SHARE_ORDER)
-                    .equals("key")) continue;
+        for (var resource : image.groupsOrderedByKey()) {
             for (var consumed : readable)
                 for (int index = 0; index < topic.partitions().size(); index++)
                     candidates.put(
