@@ -262,7 +262,9 @@ final class PartitionAppender implements PartitionExtension.Host {
             case ProducerStateTable.Check.Refused(var code, var reason) -> {
                 // the missing batches may be in the cluster to which the topic has moved
                 var closed = gate.refusal(batch);
-                yield closed == null ? refuseSequence(code, reason, release) : refused(closed, release);
+                if (closed != null) yield refused(closed, release);
+                boolean isEarly = code == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && !lowestSequences.mayBeNext(batch);
+                yield isEarly ? refuseEarly(batch, release) : refuseSequence(code, reason, release);
             }
             case ProducerStateTable.Check.Duplicate original -> awaitOriginal(original, batch, options, release);
             case ProducerStateTable.Check.ForgottenDuplicate(long endOffset) ->
@@ -356,7 +358,7 @@ final class PartitionAppender implements PartitionExtension.Host {
     }
 
     /// Refuses a batch that is behind a refused batch. After a sequence error, librdkafka would abort its
-    /// transaction.
+    /// transaction, or take a new epoch and write the unacknowledged batches of all partitions again.
     Promise<AppendResult> refuseEarly(RecordBatch batch, Runnable release) {
         lowestSequences.onEarly(batch);
         return refused(new Refused(Errors.NOT_ENOUGH_REPLICAS, "an earlier batch has to be sent again first"), release);

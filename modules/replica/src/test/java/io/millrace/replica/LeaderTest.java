@@ -465,6 +465,22 @@ class LeaderTest extends ReplicationTest {
         assertEquals(6, partition.logEndOffset());
     }
 
+    /// After a sequence error librdkafka takes a new epoch, and thereby repeats stored batches of other partitions.
+    @Test
+    void aBatchBehindARefusedOneGetsNoSequenceErrorUntilTheProducerHasGivenThatUp() {
+        send(fixture.producerBatch(77, 0), TransactionVerifier.NONE);
+        changeState(List.of(1), List.of());
+        assertRefused(Errors.NOT_ENOUGH_REPLICAS, send(fixture.producerBatch(77, 3), TransactionVerifier.NONE));
+        changeState(ALL, List.of());
+        for (int attempt = 0; attempt < 2; attempt++)
+            assertRefused(Errors.NOT_ENOUGH_REPLICAS, send(fixture.producerBatch(77, 6), TransactionVerifier.NONE));
+        assertOutOfOrder(send(fixture.producerBatch(77, 6), TransactionVerifier.NONE));
+
+        send(fixture.producerBatch(77, 3), TransactionVerifier.NONE);
+        send(fixture.producerBatch(77, 6), TransactionVerifier.NONE);
+        assertEquals(9, partition.logEndOffset());
+    }
+
     /// Another leader may have appended it, and its records may have been deleted since.
     @Test
     void aBatchRefusedInAnEarlierLeaderEpochIsNotWaitedFor() {

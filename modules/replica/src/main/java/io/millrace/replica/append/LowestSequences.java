@@ -4,9 +4,9 @@ import io.millrace.model.record.OneTimeProducers;
 import io.millrace.model.record.RecordBatch;
 import java.util.LinkedHashMap;
 
-/// The sequence numbers with which producers without state in the log must start. If the first batch of such a
-/// producer was temporarily refused, the producer sends it again, and the batches it had sent behind it must not
-/// be appended first (KIP-890).
+/// The sequence numbers with which producers must go on. If a batch was temporarily refused, the producer sends it
+/// again. The batches that it had sent behind it must not be appended first, which only this class can tell for a
+/// producer without state in the log (KIP-890).
 ///
 /// Another node may have got the first batch. So a batch that starts in the middle of a sequence is refused once:
 /// a producer retries in order, and thereby shows which batch is its oldest.
@@ -70,7 +70,7 @@ public final class LowestSequences {
         return refused.containsKey(producer);
     }
 
-    /// The log has state of the producer.
+    /// A batch of the producer was appended.
     public void remove(long producer) {
         refused.remove(producer);
     }
