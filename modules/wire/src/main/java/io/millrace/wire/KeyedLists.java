@@ -2,6 +2,8 @@ package io.millrace.wire;
 
 import java.util.Collection;
 import java.util.function.IntFunction;
+import org.apache.kafka.common.utils.internals.ImplicitLinkedHashCollection;
+import org.apache.kafka.common.utils.internals.ImplicitLinkedHashCollection.Element;
 
 /// Sizes the lists of Kafka's messages that are hash tables.
 public final class KeyedLists {
@@ -14,12 +16,13 @@ public final class KeyedLists {
         return 2 * elements;
     }
 
-    /// A list of these elements.
+    /// A list of these elements. Of those with the same key it has the first: repeated keys take quadratic time.
     ///
     /// @param withCapacity the constructor of the list
-    public static <E, L extends Collection<E>> L of(Collection<E> elements, IntFunction<L> withCapacity) {
+    public static <E extends Element, L extends ImplicitLinkedHashCollection<E>> L of(
+            Collection<E> elements, IntFunction<L> withCapacity) {
         var list = withCapacity.apply(capacityFor(elements.size()));
-        list.addAll(elements);
+        for (var element : elements) if (list.find(element) == null) list.add(element);
         return list;
     }
 }

@@ -152,6 +152,25 @@ class LargeRequestScenario {
         node.assertNoFindings("all requests");
     }
 
+    /// Refusals are built by other code than answers.
+    @Test
+    @Tag("nightly")
+    @Timeout(90 * 60)
+    void withoutPermissionsAllLargeRequestsAreRefused() throws Exception {
+        var wanted = Pattern.compile(System.getProperty("acceptance.requests", ""));
+        node.reset();
+        var requests = allRequests();
+        BrokerProcess closed = null;
+        for (var request : requests) {
+            if (!wanted.matcher(request.effect() + " " + request.name()).find()) continue;
+            if (!node.broker().equals(closed)) node.revokePermissions();
+            closed = node.broker();
+            send(request);
+        }
+        node.reset();
+        node.assertNoFindings("all requests without permissions");
+    }
+
     /// Most requests find the original state, since those that delete much of it come last.
     private static List<LargeRequest> inOrder(List<LargeRequest> requests) {
         return requests.stream()

@@ -14,6 +14,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 
 /// A node with a heap of 256 MiB and a [LargeState], which must survive whatever one client sends.
 ///
@@ -157,6 +164,24 @@ final class StrainedNode implements AutoCloseable {
         broker.close();
         broker = startBroker(settings);
         state = fill(broker);
+    }
+
+    /// Takes all permissions from the clients, except for the bystander's writes. Only [#reset] gives them back.
+    void revokePermissions() throws ExecutionException, InterruptedException {
+        var acls = new ArrayList<AclBinding>();
+        acls.add(allow("User:ANONYMOUS", ResourceType.TOPIC, BYSTANDER_TOPIC));
+        for (var type : List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID))
+            acls.add(allow("User:other", type, "*"));
+        acls.add(allow("User:other", ResourceType.CLUSTER, "kafka-cluster"));
+        try (var admin = broker.admin()) {
+            admin.createAcls(acls).all().get();
+        }
+    }
+
+    private static AclBinding allow(String principal, ResourceType type, String name) {
+        return new AclBinding(
+                new ResourcePattern(type, name, PatternType.LITERAL),
+                new AccessControlEntry(principal, "*", AclOperation.ALL, AclPermissionType.ALLOW));
     }
 
     private static BrokerProcess startBroker(Map<String, String> settings) {

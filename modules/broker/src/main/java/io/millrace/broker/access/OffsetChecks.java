@@ -85,16 +85,16 @@ final class OffsetChecks {
                                 // the whole group was refused
                                 if (response.errorCode() != Errors.NONE.code()) return;
                                 for (var topic : refused) {
-                                    var partitions = new OffsetDeleteResponsePartitionCollection(KeyedLists.capacityFor(
-                                            topic.partitions().size()));
-                                    for (var partition : topic.partitions())
-                                        partitions.add(new OffsetDeleteResponsePartition()
-                                                .setPartitionIndex(partition.partitionIndex())
-                                                .setErrorCode(TopicChecks.refusedTopic(context)));
+                                    var partitions = topic.partitions().stream()
+                                            .map(partition -> new OffsetDeleteResponsePartition()
+                                                    .setPartitionIndex(partition.partitionIndex())
+                                                    .setErrorCode(TopicChecks.refusedTopic(context)))
+                                            .toList();
                                     response.topics()
                                             .add(new OffsetDeleteResponseTopic()
                                                     .setName(topic.name())
-                                                    .setPartitions(partitions));
+                                                    .setPartitions(KeyedLists.of(
+                                                            partitions, OffsetDeleteResponsePartitionCollection::new)));
                                 }
                             }));
 

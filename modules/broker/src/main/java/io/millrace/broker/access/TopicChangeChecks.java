@@ -9,8 +9,9 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.request.ErrorMessages;
 import io.millrace.request.RequestContext;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -48,7 +49,7 @@ final class TopicChangeChecks {
     static final AccessCheck<DeleteTopicsRequestData, DeleteTopicsResponseData> DELETE_TOPICS =
             (context, request, handler) -> {
                 if (context.access().allowsInCluster(Operation.DELETE)) return handler.handle(context, request);
-                var refused = new ArrayList<DeletableTopicResult>();
+                var refused = new LinkedHashMap<String, DeletableTopicResult>();
                 request.topicNames().removeIf(name -> addRefusal(refused, refusalOfName(context, name)));
                 request.topics().removeIf(topic -> addRefusal(refused, refusal(context, topic)));
                 if (refused.isEmpty()) return handler.handle(context, request);
@@ -58,7 +59,7 @@ final class TopicChangeChecks {
                         ? handler.handle(context, request)
                         : Promise.completed(new DeleteTopicsResponseData());
                 return answer.map(response -> {
-                    refused.forEach(response.responses()::add);
+                    refused.values().forEach(response.responses()::add);
                     return response;
                 });
             };
@@ -91,8 +92,12 @@ final class TopicChangeChecks {
                 .setErrorMessage(ErrorMessages.shorten(message));
     }
 
-    private static boolean addRefusal(List<DeletableTopicResult> refused, @Nullable DeletableTopicResult refusal) {
-        return refusal != null && refused.add(refusal);
+    /// A topic is refused once, however often it is named: repeated keys take quadratic time in the response.
+    private static boolean addRefusal(
+            Map<String, DeletableTopicResult> refused, @Nullable DeletableTopicResult refusal) {
+        if (refusal == null) return false;
+        refused.putIfAbsent(refusal.topicId() + " " + refusal.name(), refusal);
+        return true;
     }
 
     /// The handler refuses a topic that is identified by both name and id, and answers for unknown ids.

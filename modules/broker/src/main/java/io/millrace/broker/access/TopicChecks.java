@@ -3,13 +3,13 @@ package io.millrace.broker.access;
 import static io.millrace.broker.access.AccessCheck.forEach;
 import static io.millrace.broker.access.AccessCheck.joined;
 
+import io.millrace.broker.admin.DeleteRecordsHandler;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.ErrorMessages;
 import io.millrace.request.RequestContext;
-import io.millrace.wire.KeyedLists;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -17,9 +17,6 @@ import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
-import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
-import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResultCollection;
-import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -48,21 +45,9 @@ final class TopicChecks {
             DeleteRecordsRequestData::topics,
             (context, topic) -> context.access().allowsForTopic(Operation.DELETE, topic.name()),
             DeleteRecordsResponseData::new,
-            (context, response, refused) -> {
-                for (var topic : refused) {
-                    var partitions = new DeleteRecordsPartitionResultCollection(
-                            KeyedLists.capacityFor(topic.partitions().size()));
-                    for (var partition : topic.partitions())
-                        partitions.add(new DeleteRecordsPartitionResult()
-                                .setPartitionIndex(partition.partitionIndex())
-                                .setLowWatermark(-1)
-                                .setErrorCode(refusedTopic(context)));
-                    response.topics()
-                            .add(new DeleteRecordsTopicResult()
-                                    .setName(topic.name())
-                                    .setPartitions(partitions));
-                }
-            });
+            (context, response, refused) -> response.topics()
+                    .addAll(DeleteRecordsHandler.refusals(
+                            refused, context.countError(Errors.TOPIC_AUTHORIZATION_FAILED))));
 
     /// Followers of Apache Kafka ask about any topic.
     static final AccessCheck<OffsetForLeaderEpochRequestData, OffsetForLeaderEpochResponseData>

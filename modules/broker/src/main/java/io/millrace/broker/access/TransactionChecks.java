@@ -13,6 +13,7 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.KeyedLists;
+import java.util.ArrayList;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
@@ -99,11 +100,11 @@ final class TransactionChecks {
                     ? handler.handle(context, request)
                     : AccessCheck.refuse(context, Errors.CLUSTER_AUTHORIZATION_FAILED);
         var code = checkId(context, request.v3AndBelowTransactionalId());
-        if (code != Errors.NONE) return AccessCheck.refuse(context, code);
         var topics = request.v3AndBelowTopics();
-        if (topics.stream().allMatch(topic -> mayWrite(context, topic))) return handler.handle(context, request);
+        if (code == Errors.NONE && topics.stream().allMatch(topic -> mayWrite(context, topic)))
+            return handler.handle(context, request);
         var results = new AddPartitionsToTxnTopicResultCollection(KeyedLists.capacityFor(topics.size()));
-        for (var topic : topics) results.add(notAdded(context, topic));
+        for (var topic : topics) results.add(notAdded(context, topic, code));
         return Promise.completed(new AddPartitionsToTxnResponseData().setResultsByTopicV3AndBelow(results));
     }
 
@@ -112,20 +113,25 @@ final class TransactionChecks {
                 && context.access().allowsForTopic(Operation.WRITE, topic.name());
     }
 
-    private static AddPartitionsToTxnTopicResult notAdded(RequestContext context, AddPartitionsToTxnTopic topic) {
+    /// @param codeOfId why the transactional id is refused, or NONE
+    private static AddPartitionsToTxnTopicResult notAdded(
+            RequestContext context, AddPartitionsToTxnTopic topic, Errors codeOfId) {
         var existing = context.image().topic(topic.name());
-        var partitions = new AddPartitionsToTxnPartitionResultCollection(
-                KeyedLists.capacityFor(topic.partitions().size()));
+        var refusal = codeOfId == Errors.NONE
+                ? errorUnless(mayWrite(context, topic), Errors.TOPIC_AUTHORIZATION_FAILED)
+                : codeOfId;
+        var partitions = new ArrayList<AddPartitionsToTxnPartitionResult>();
         for (int index : topic.partitions()) {
             boolean exists = existing.flatMap(found -> found.partition(index)).isPresent();
-            Errors code;
-            if (!mayWrite(context, topic)) code = Errors.TOPIC_AUTHORIZATION_FAILED;
-            else code = exists ? Errors.OPERATION_NOT_ATTEMPTED : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            var code = exists ? Errors.OPERATION_NOT_ATTEMPTED : Errors.UNKNOWN_TOPIC_OR_PARTITION;
             partitions.add(new AddPartitionsToTxnPartitionResult()
                     .setPartitionIndex(index)
-                    .setPartitionErrorCode(context.countError(code).code()));
+                    .setPartitionErrorCode(context.countError(refusal == Errors.NONE ? code : refusal)
+                            .code()));
         }
-        return new AddPartitionsToTxnTopicResult().setName(topic.name()).setResultsByPartition(partitions);
+        return new AddPartitionsToTxnTopicResult()
+                .setName(topic.name())
+                .setResultsByPartition(KeyedLists.of(partitions, AddPartitionsToTxnPartitionResultCollection::new));
     }
 
     private static Errors checkId(RequestContext context, String id) {

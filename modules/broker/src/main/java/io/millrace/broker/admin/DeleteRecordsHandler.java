@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResultCollection;
@@ -41,24 +42,34 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     @Override
     public Promise<DeleteRecordsResponseData> handle(RequestContext context, DeleteRecordsRequestData request) {
         var topics = new ArrayList<Promise<DeleteRecordsTopicResult>>();
-        partitionsByTopic(request).forEach((topic, requested) -> {
+        partitionsByTopic(request.topics()).forEach((topic, requested) -> {
             var partitions = requested.values().stream()
                     .map(partition -> delete(context, topic, partition, request))
                     .toList();
             topics.add(Promise.allOf(partitions).map(all -> topicResult(topic, all)));
         });
-        return Promise.allOf(topics).map(all -> {
-            var collected = new DeleteRecordsTopicResultCollection(KeyedLists.capacityFor(all.size()));
-            all.forEach(collected::add);
-            return new DeleteRecordsResponseData().setTopics(collected);
-        });
+        return Promise.allOf(topics)
+                .map(all -> new DeleteRecordsResponseData()
+                        .setTopics(KeyedLists.of(all, DeleteRecordsTopicResultCollection::new)));
+    }
+
+    /// The results that refuse all partitions of these topics.
+    public static List<DeleteRecordsTopicResult> refusals(List<DeleteRecordsTopic> topics, Errors code) {
+        var results = new ArrayList<DeleteRecordsTopicResult>();
+        partitionsByTopic(topics)
+                .forEach((topic, partitions) -> results.add(topicResult(
+                        topic,
+                        partitions.keySet().stream()
+                                .map(index -> refused(index, code))
+                                .toList())));
+        return results;
     }
 
     /// The requested partitions by topic and index. If one is repeated, the last offset counts, as in Kafka.
     private static Map<String, Map<Integer, DeleteRecordsPartition>> partitionsByTopic(
-            DeleteRecordsRequestData request) {
+            List<DeleteRecordsTopic> requested) {
         var topics = new LinkedHashMap<String, Map<Integer, DeleteRecordsPartition>>();
-        for (var topic : request.topics()) {
+        for (var topic : requested) {
             var partitions = topics.computeIfAbsent(topic.name(), _ -> new LinkedHashMap<>());
             topic.partitions().forEach(partition -> partitions.put(partition.partitionIndex(), partition));
         }
@@ -66,9 +77,9 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     }
 
     private static DeleteRecordsTopicResult topicResult(String topic, List<DeleteRecordsPartitionResult> results) {
-        var collected = new DeleteRecordsPartitionResultCollection(KeyedLists.capacityFor(results.size()));
-        results.forEach(collected::add);
-        return new DeleteRecordsTopicResult().setName(topic).setPartitions(collected);
+        return new DeleteRecordsTopicResult()
+                .setName(topic)
+                .setPartitions(KeyedLists.of(results, DeleteRecordsPartitionResultCollection::new));
     }
 
     private Promise<DeleteRecordsPartitionResult> delete(
