@@ -7,8 +7,9 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
-import io.millrace.request.ErrorMessages;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.KeyedLists;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResultCollection;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -58,10 +60,7 @@ final class TopicChangeChecks {
                 var answer = isAnythingLeft
                         ? handler.handle(context, request)
                         : Promise.completed(new DeleteTopicsResponseData());
-                return answer.map(response -> {
-                    refused.values().forEach(response.responses()::add);
-                    return response;
-                });
+                return answer.map(response -> response.setResponses(joined(response.responses(), refused.values())));
             };
 
     private TopicChangeChecks() {}
@@ -89,7 +88,18 @@ final class TopicChangeChecks {
         return new CreatableTopicResult()
                 .setName(name)
                 .setErrorCode(TopicChecks.refusedTopic(context))
-                .setErrorMessage(ErrorMessages.shorten(message));
+                .setErrorMessage(message);
+    }
+
+    private static DeletableTopicResultCollection joined(
+            DeletableTopicResultCollection answered, Collection<DeletableTopicResult> refused) {
+        var all = new DeletableTopicResultCollection(KeyedLists.capacityFor(answered.size() + refused.size()));
+        // an element can be in one list only
+        var moved = List.copyOf(answered);
+        answered.removeIf(_ -> true);
+        all.addAll(moved);
+        all.addAll(refused);
+        return all;
     }
 
     /// A topic is refused once, however often it is named: repeated keys take quadratic time in the response.
@@ -126,6 +136,6 @@ final class TopicChangeChecks {
         var message = isKnownToBeMissing ? code.message() : TopicChecks.refusalMessage(context, Operation.DELETE, name);
         return DeleteTopicsHandler.result(name, Uuid.ZERO_UUID)
                 .setErrorCode(context.countError(code).code())
-                .setErrorMessage(ErrorMessages.shorten(message));
+                .setErrorMessage(message);
     }
 }

@@ -8,7 +8,6 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.request.AutoTopicCreator;
-import io.millrace.request.ErrorMessages;
 import io.millrace.request.RequestContext;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -96,8 +95,7 @@ final class TopicChecks {
                     topic -> new CreatePartitionsTopicResult()
                             .setName(topic.name())
                             .setErrorCode(refusedTopic(context))
-                            .setErrorMessage(
-                                    ErrorMessages.shorten(refusalMessage(context, Operation.ALTER, topic.name()))))));
+                            .setErrorMessage(refusalMessage(context, Operation.ALTER, topic.name())))));
 
     private TopicChecks() {}
 

@@ -25,7 +25,7 @@ public record MissingRight(String principal, Operation operation, ResourceType t
     /// For a tenant that has asked for a topic without its prefix: a right to that topic would end the separation
     /// of tenants.
     public String messageForTenant(String prefix) {
-        return principal + OWN_PREFIX + "%s, such as %1$s%s".formatted(prefix, name);
+        return principal + OWN_PREFIX + "%s, such as %1$s%s".formatted(prefix, shownName());
     }
 
     /// What is missing, and the command that grants it.
@@ -37,8 +37,11 @@ public record MissingRight(String principal, Operation operation, ResourceType t
     /// What is missing.
     public String reason() {
         var sources = isForCopies() ? ", and the sources of its records" : "";
-        return "%s needs permission to %s %s%s"
-                .formatted(principal, operation, ResourcePattern.of(type, name), sources);
+        return principal + " needs permission to " + operation + " " + ResourcePattern.of(type, shownName()) + sources;
+    }
+
+    private String shownName() {
+        return name.length() > MAX_NAME_CHARS ? name.substring(0, MAX_NAME_CHARS) + "..." : name;
     }
 
     /// Whether this is about reading a topic whose name says that it has copies of records. Then an ACL for the
@@ -59,7 +62,7 @@ public record MissingRight(String principal, Operation operation, ResourceType t
         if (isPattern || name.length() > MAX_NAME_CHARS || !NameText.isTypable(user) || !NameText.isTypable(name))
             return "";
         var resource = type == ResourceType.CLUSTER ? "cluster" : word(type) + " " + shellWord(name);
-        return "millrace acl allow %s %s %s".formatted(shellWord(user), word(operation), resource);
+        return "millrace acl allow " + shellWord(user) + " " + word(operation) + " " + resource;
     }
 
     /// The name of an operation or type in the command line, such as `describe-configs`.

@@ -37,6 +37,14 @@ class MissingRightTest {
                 message("User:ada", Operation.READ, ResourceType.GROUP, "a\nb"));
     }
 
+    /// A message of the protocol has at most 32,767 bytes, and so has a name.
+    @Test
+    void aLongNameIsCut() {
+        assertEquals(
+                "User:ada needs permission to read group " + "g".repeat(249) + "...",
+                message("User:ada", Operation.READ, ResourceType.GROUP, "g".repeat(32_767)));
+    }
+
     @Test
     void aTopicWithCopiesAlsoNeedsTheirSources() {
         assertEquals(
