@@ -13,6 +13,7 @@ import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.MemoryAccount;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
@@ -354,8 +355,14 @@ class DelayRuntimeTest extends DelayNodeTest {
         assertEquals(0, waitingBytes());
     }
 
+    /// Work has half of the heap, and a record counts twice: once more in the batch that stores it.
     @Test
     void theMemoryForRecordsThatAreNotStoredYetIsLimited() {
+        fixture.metrics.setMemoryAccount(new MemoryAccount(64 << 20));
+        fixture.create("reminders", new Uuid(9, 9), 1, "delivery.delay", "on");
+        fixture.runAll();
+        var partition =
+                Objects.requireNonNull(fixture.shards.owner(new Uuid(9, 9), 0).partitionIfOpen(new Uuid(9, 9), 0));
         isStalled = true;
         var value = "x".repeat(512_000);
         var results = new ArrayList<Promise<AppendResult>>();
@@ -364,7 +371,7 @@ class DelayRuntimeTest extends DelayNodeTest {
                     .producer(PRODUCER + i, (short) 0, 0)
                     .add(record("k=" + value, "deliver-after", "1m"))
                     .build();
-            results.add(fixture.orders(0).append(batch, new AppendOptions((short) -1, 10_000), () -> {}));
+            results.add(partition.append(batch, new AppendOptions((short) -1, 10_000), () -> {}));
             fixture.runAll();
         }
         assertEquals(32, results.stream().filter(result -> !result.isDone()).count());

@@ -293,9 +293,10 @@ class ViewDeliveryTest {
         var large = fixture.requestContext(ApiKeys.FETCH, 18, connection, new TestFrame(ByteBuffer.allocate(0)));
         var other = fixture.requestContext(ApiKeys.FETCH, 18, connection, new TestFrame(ByteBuffer.allocate(0)));
         large.memory().add(4 << 20);
-        assertFalse(other.reserveMemory(1));
+        assertFalse(other.reserveMemory(100 << 10));
+        assertTrue(other.reserveMemory(1), "small requests have a reserve");
         large.memory().release();
-        assertTrue(other.reserveMemory(1));
+        assertTrue(other.reserveMemory(100 << 10));
         other.memory().release();
     }
 
