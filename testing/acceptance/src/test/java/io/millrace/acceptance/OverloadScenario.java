@@ -132,8 +132,13 @@ class OverloadScenario {
 
     @Test
     void slowUploadsDoNotKeepMemoryThatOthersNeed() throws IOException {
-        var head = "POST /api/v1/topics/small/messages HTTP/1.1\r\nHost: 127.0.0.1\r\n"
-                + "Content-Type: application/octet-stream\r\nContent-Length: 29000000\r\n\r\n";
+        var head = """
+                POST /api/v1/topics/small/messages HTTP/1.1\r
+                Host: 127.0.0.1\r
+                Content-Type: application/octet-stream\r
+                Content-Length: 29000000\r
+                \r
+                """;
         var uploads = new ArrayList<Socket>();
         for (int i = 0; i < 3; i++) {
             var upload = RawConnection.connect(broker.httpUri("/").getPort(), TIMEOUT);

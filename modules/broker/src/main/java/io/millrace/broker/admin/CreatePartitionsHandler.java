@@ -65,12 +65,12 @@ public final class CreatePartitionsHandler
         return Promise.allOf(checks).flatMap(obstacles -> create(context, request, obstacles.iterator()));
     }
 
-    /// @param obstacles one for each topic of the request
     private Promise<Optional<String>> findObstacle(RequestContext context, CreatePartitionsTopic topic) {
         var check = newPartitions(topic).keepsOrder(context.image()) ? splitting : keyOrder;
         return check.findObstacle(context.shard(), topic.name(), topic.count());
     }
 
+    /// @param obstacles one for each topic of the request
     private Promise<CreatePartitionsResponseData> create(
             RequestContext context, CreatePartitionsRequestData request, Iterator<Optional<String>> obstacles) {
         var requested = new ArrayList<NewPartitions>();

@@ -56,7 +56,7 @@ class MemoryAccountTest {
         assertTrue(account.isFullBesideWorkWith(200 * MB));
         state.set(250 * MB);
         assertEquals(0, fill(Purpose.REQUEST, MB));
-        assertEquals(10 * MB, fill(Purpose.REQUEST, 1_000), 0.1 * MB);
+        assertEquals(10.0 * MB, (double) fill(Purpose.REQUEST, 1_000), 0.1 * MB);
     }
 
     @Test
