@@ -233,11 +233,15 @@ class ConsentScenario {
             for (var step : change.setUp())
                 if (step.startsWith("POST ")) assertEquals(2, send(step).status() / 100, step);
                 else if (step.equals(LossyChange.FIRST_USE)) writeFirst();
-                else if (step.equals(LossyChange.DEAD_LETTERS))
-                    Await.until(
-                            step, () -> send(200, "GET queues/@.q").at("/dead").asInt() == 2);
+                else if (step.equals(LossyChange.DEAD_LETTERS)) Await.until(step, () -> storedDeadLetters() == 2);
                 else run(step).exits(0);
             this.before = state();
+        }
+
+        /// The count of the queue also has those that are not in the dead-letter topic yet.
+        private int storedDeadLetters() {
+            var topic = send("GET topics/dlq.@.q").json();
+            return topic.at("/partitions/0/latest_offset").asInt(0);
         }
 
         void write(int records) {
