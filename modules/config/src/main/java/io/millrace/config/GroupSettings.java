@@ -90,6 +90,10 @@ public final class GroupSettings {
     public static final ConfigKey<Boolean> SHARE_PRIORITY = ConfigKey.ofBoolean("share.priority", false)
             .doc("Whether a share group gets records with a higher number in the header priority first.");
 
+    public static final ConfigKey<Boolean> SHARE_PAUSED = ConfigKey.ofBoolean("share.paused", false)
+            .doc("Whether a share group gets no records for now. Its members stay connected, and can acknowledge the"
+                    + " records that they have. Set by millrace queue pause.");
+
     public static final ConfigKey<Duration> SHARE_BACKOFF = ConfigKey.ofMillis("share.retry.backoff.ms", Duration.ZERO)
             .allow(v -> v.toMillis() >= 0, "0 or more milliseconds")
             .doc("For how long a record is not delivered again to a share group after it was released or its lock has"
@@ -124,6 +128,7 @@ public final class GroupSettings {
             SHARE_LOCK_MS,
             SHARE_RENEW,
             SHARE_ORDER,
+            SHARE_PAUSED,
             SHARE_PRIORITY,
             SHARE_BACKOFF,
             SHARE_MAX_BACKOFF,

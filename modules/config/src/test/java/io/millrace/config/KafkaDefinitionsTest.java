@@ -191,6 +191,7 @@ class KafkaDefinitionsTest {
                         "retention.consumers",
                         "schema.validation",
                         "share.order",
+                        "share.paused",
                         "share.priority",
                         "split.wait",
                         "share.retry.backoff.max.ms",

@@ -56,6 +56,7 @@ final class ConfigChanges {
             Map.entry(TopicSettings.SPLIT_QUIET.name(), ClusterLevel.SPLITS),
             Map.entry(TopicSettings.SPLIT_TIMEOUT.name(), ClusterLevel.SPLITS),
             Map.entry(GroupSettings.SPLIT_WAIT.name(), ClusterLevel.SPLITS),
+            Map.entry(GroupSettings.SHARE_PAUSED.name(), ClusterLevel.PAUSED_QUEUES),
             Map.entry(TopicSettings.MANIFEST_SETTINGS.name(), ClusterLevel.PAUSED_FETCHES),
             Map.entry(TopicSettings.SPLIT_WAIT_GROUPS.name(), ClusterLevel.PAUSED_FETCHES))));
 

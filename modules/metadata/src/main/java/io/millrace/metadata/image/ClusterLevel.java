@@ -143,6 +143,9 @@ public enum ClusterLevel {
     /// read neither [TokenIds] nor a key file with two tokens.
     public static final ClusterLevel REPLACEABLE_TOKEN = CHECKED_STORE_CLOCK;
 
+    /// Queues can be paused. Leaders of older releases would go on delivering.
+    public static final ClusterLevel PAUSED_QUEUES = CHECKED_STORE_CLOCK;
+
     /// The name of the feature in [ClusterProperties#features()].
     public static final String FEATURE = "millrace.version";
 

@@ -48,6 +48,18 @@ class ConfigChangesTest {
         assertEquals(Map.of(), cluster.image().config(node));
     }
 
+    /// A leader of an older release would go on delivering.
+    @Test
+    void aQueueIsNotPausedBeforeTheUpgradeIsComplete() {
+        var queue = ConfigResource.group("jobs");
+        var refused = (ConfigsAltered) cluster.set(queue, "share.paused", "true");
+        assertEquals(Errors.UNSUPPORTED_VERSION, refused.resources().getFirst().code());
+
+        var upgraded = TestController.createWithNodes(1);
+        upgraded.set(queue, "share.paused", "true");
+        assertEquals(Map.of("share.paused", "true"), upgraded.image().config(queue));
+    }
+
     @Test
     void notAllNodesCanBeEmptied() {
         var upgraded = TestController.createWithNodes(1, 2);

@@ -68,6 +68,7 @@ final class AcquiringRead {
     Promise<AcquireResult> run() {
         var code = refusal.get();
         if (code != Errors.NONE) return Promise.completed(new AcquireResult.Refused(code));
+        if (source.settings().isPaused()) return Promise.completed(AcquireResult.NOTHING);
         if (++reads > MAX_READS) return Promise.completed(new AcquireResult.Nothing(0));
         source.endDeleted(records);
         return lookahead.ordered() == null ? deliverNext() : deliverOrdered(AcquireResult.NOTHING);
@@ -134,7 +135,8 @@ final class AcquiringRead {
             VisibleRecords.Batches batches, SelectedBatches selected, BatchSelection selection) {
         var lost = refusal.get();
         try {
-            var bytes = lost == Errors.NONE ? selected.cut(batches) : null;
+            // the group may have been paused during the read
+            var bytes = lost == Errors.NONE && !source.settings().isPaused() ? selected.cut(batches) : null;
             if (bytes == null) {
                 batches.release();
                 return lost == Errors.NONE ? null : new AcquireResult.Refused(lost);

@@ -24,6 +24,7 @@ import io.millrace.wire.FirstUse;
 /// @param holdsDelayed      whether the topic may have records from before its queue was created. The topic has not
 ///                          delayed them, so the delivery does
 /// @param waitsAtSplits     see [SplitWait]
+/// @param isPaused          whether members get no records for now
 record DeliverySettings(
         DeliveryLimits limits,
         boolean isLockLimitStrict,
@@ -32,7 +33,8 @@ record DeliverySettings(
         DeliveryOrder order,
         long ttlMs,
         boolean holdsDelayed,
-        boolean waitsAtSplits) {
+        boolean waitsAtSplits,
+        boolean isPaused) {
 
     private static final String EARLIEST = "earliest";
 
@@ -59,7 +61,8 @@ record DeliverySettings(
                 new DeliveryOrder(byKey, own.get(GroupSettings.SHARE_PRIORITY)),
                 ofTopic.get(TopicSettings.DELIVERY_TTL).toMillis(),
                 holdsDelayed,
-                byKey && own.get(GroupSettings.SPLIT_WAIT));
+                byKey && own.get(GroupSettings.SPLIT_WAIT),
+                own.get(GroupSettings.SHARE_PAUSED));
     }
 
     private static DeliveryLimits limits(ConfigValues own, ConfigValues server, String group) {

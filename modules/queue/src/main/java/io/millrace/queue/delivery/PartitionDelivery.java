@@ -233,13 +233,17 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     /// some members get records, so all are notified.
     private void notifyNext() {
         wasBusy |= isReading;
+        waiting.watchPause();
         if (state == null || waiting.isEmpty() || !hasAvailable()) return;
         if (state.records().freeLocks(source.settings().limits()) > 0) waiting.notifyFirst();
         else waiting.notifyEach();
     }
 
     private boolean hasAvailable() {
-        return state != null && !isReading && state.hasAvailable(source, locks.widestLimits());
+        return state != null
+                && !isReading
+                && !source.settings().isPaused()
+                && state.hasAvailable(source, locks.widestLimits());
     }
 
     private void load() {

@@ -67,6 +67,7 @@ final class StallMonitor {
         var records = state.records();
         var partition = source.partition();
         long firstNew = records.firstNewOffset();
+        if (source.settings().isPaused()) return null;
         if (isUnreadable) return DeliveryStall.UNREADABLE;
         if (firstNew >= partition.highWatermark()) return null;
         if (splits.isHolding()) return DeliveryStall.SPLIT;

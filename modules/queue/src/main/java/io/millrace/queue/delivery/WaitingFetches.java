@@ -31,8 +31,10 @@ final class WaitingFetches {
     private @Nullable Partition observed;
 
     private boolean isGivingTurns;
+    private boolean isWatchingPause;
 
-    /// @param onPartitionChanged runs while fetches wait, when there are new records or another leader
+    /// @param onPartitionChanged runs while fetches wait, when there are new records or another leader, or a pause
+    ///                           may have ended
     WaitingFetches(DeliverySource source, Runnable onPartitionChanged) {
         this.source = source;
         this.onPartitionChanged = onPartitionChanged;
@@ -41,6 +43,17 @@ final class WaitingFetches {
     void add(Runnable listener) {
         waiting.add(listener);
         listen();
+        watchPause();
+    }
+
+    /// If fetches wait for a paused group, the next change of the metadata may be the one that resumes it.
+    void watchPause() {
+        if (isWatchingPause || waiting.isEmpty() || !source.settings().isPaused()) return;
+        isWatchingPause = true;
+        source.shard().whenImageAt(source.shard().image().index() + 1).thenAccept(_ -> {
+            isWatchingPause = false;
+            onPartitionChanged.run();
+        });
     }
 
     /// Returns false if it was notified already.
