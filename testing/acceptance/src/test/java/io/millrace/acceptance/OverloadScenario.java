@@ -173,12 +173,11 @@ class OverloadScenario {
         var rpc = connect();
         for (int partition = 0; partition < 3; partition++) {
             var fetch = BatchRequests.fetchRequest("later", partition, 0, 100, 1 << 20);
-            Await.until(
-                    "the delayed record",
-                    () -> BatchRequests.onlyPartition(rpc.<FetchResponseData>call(
-                                            ApiKeys.FETCH, BatchRequests.FETCH_BY_NAME, fetch))
-                                    .highWatermark()
-                            == 2);
+            var sizes = Await.value("the delayed record", Await.DEFAULT_TIMEOUT, () -> {
+                var response = rpc.<FetchResponseData>call(ApiKeys.FETCH, BatchRequests.FETCH_BY_NAME, fetch);
+                return Optional.of(valueSizes(response)).filter(found -> !found.isEmpty());
+            });
+            assertEquals(List.of(60_000_000), sizes);
         }
     }
 
@@ -234,6 +233,14 @@ class OverloadScenario {
             });
             return true;
         };
+    }
+
+    /// Without the control records that follow the place of a delayed record.
+    private static List<Integer> valueSizes(FetchResponseData response) {
+        var sizes = new ArrayList<Integer>();
+        for (var batch : ((MemoryRecords) BatchRequests.onlyPartition(response).records()).batches())
+            if (!batch.isControlBatch()) batch.forEach(record -> sizes.add(record.valueSize()));
+        return sizes;
     }
 
     private static MetadataRequestData metadata(int topics, int nameChars) {
