@@ -17,6 +17,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -144,7 +145,7 @@ public final class InProcessConnection extends SocketlessConnection implements A
             request.response.completeExceptionally(new IOException(reason));
             return;
         }
-        if (pauses > 0) {
+        if (pauses > 0 && !isShareAcknowledge(request.frame)) {
             paused.add(request);
             return;
         }
@@ -155,6 +156,11 @@ public final class InProcessConnection extends SocketlessConnection implements A
         } catch (RuntimeException e) {
             close("a request failed: " + e.getMessage());
         }
+    }
+
+    /// It does not wait for the pause of a quota, in which the locks of its jobs would expire.
+    private static boolean isShareAcknowledge(ByteBuffer frame) {
+        return frame.remaining() >= Short.BYTES && frame.getShort(frame.position()) == ApiKeys.SHARE_ACKNOWLEDGE.id;
     }
 
     private void respond(PendingRequest request, OutboundFrame frame) {

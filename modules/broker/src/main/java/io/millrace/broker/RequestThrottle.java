@@ -94,7 +94,9 @@ final class RequestThrottle {
     }
 
     private static void pause(RequestContext context, long pauseNs) {
-        if (pauseNs > 0) context.connection().pauseRequests(pauseNs);
+        if (pauseNs <= 0) return;
+        context.connection().pauseRequests(pauseNs);
+        context.connectionState().onPaused(pauseNs);
     }
 
     private static double recordBytes(FetchResponseData response) {

@@ -31,7 +31,13 @@ public final class ConnectionState {
 
     private static final Promise<Boolean> ADMITTED = Promise.completed(true);
 
+    /// Is told that a quota holds the client back.
+    public interface PauseListener {
+        void onPaused(long pauseNs);
+    }
+
     private final Set<Runnable> cleanups = new LinkedHashSet<>();
+    private final Set<PauseListener> pauseListeners = new LinkedHashSet<>();
     private @Nullable ConcurrencyLimiter lookupLimiter;
     private @Nullable OutsideCommits outsideCommits;
     private @Nullable SaslLogin login;
@@ -65,6 +71,19 @@ public final class ConnectionState {
 
     public void removeCleanup(Runnable cleanup) {
         cleanups.remove(cleanup);
+    }
+
+    public void addPauseListener(PauseListener listener) {
+        pauseListeners.add(listener);
+    }
+
+    public void removePauseListener(PauseListener listener) {
+        pauseListeners.remove(listener);
+    }
+
+    /// The client has to pause for so long from now on, because it is above a quota.
+    public void onPaused(long pauseNs) {
+        pauseListeners.forEach(listener -> listener.onPaused(pauseNs));
     }
 
     /// What the next request has to wait for, so that it overtakes no request that waits for memory.

@@ -106,7 +106,7 @@ public final class Acquisition implements BatchSelection {
     }
 
     private long allowedCount(RecordRun run) {
-        boolean isNew = run.status().deliveryCount() == 0;
+        boolean isNew = run.status().equals(DeliveryStatus.Ready.NEW);
         if (isNew && !(run.first() < records.endOffset() ? records.mayBegin() : mayExtend)) return 0;
         return Math.min(wantedCount(run), lockableCount(run));
     }

@@ -9,13 +9,24 @@ import io.millrace.model.OffsetRange;
 /// The state of a record that is not finished, for one share group. Times are on the clock of [InFlightRecords].
 sealed interface DeliveryStatus {
 
+    /// A new leader leaves so much time to a member with a lock, which could not acknowledge or renew it while the
+    /// partition had no leader.
+    long MIN_INHERITED_LOCK_MS = 10_000;
+
     /// How often the record was delivered, also to the member that has it now.
     int deliveryCount();
 
     /// Can be delivered.
-    record Ready(int deliveryCount) implements DeliveryStatus {
+    ///
+    /// @param isNew whether no member has ever acquired it. One that was taken back may have no delivery either
+    record Ready(int deliveryCount, boolean isNew) implements DeliveryStatus {
         /// Of a record that was never delivered.
-        static final DeliveryStatus NEW = new Ready(0);
+        static final DeliveryStatus NEW = new Ready(0, true);
+
+        /// A record that is to be delivered again.
+        Ready(int deliveryCount) {
+            this(deliveryCount, false);
+        }
     }
 
     /// A member has the record.
@@ -48,16 +59,19 @@ sealed interface DeliveryStatus {
             return new Acquired(
                     stored.deliveryCount() + 1,
                     lock.holder(),
-                    now.ms() + lock.remainingMs(now.wallMs()),
+                    now.ms()
+                            + Math.max(
+                                    lock.remainingMs(now.wallMs()), Math.min(lock.lengthMs(), MIN_INHERITED_LOCK_MS)),
                     lock.lengthMs());
         long pauseMs = stored.pause().remainingMs(now.wallMs());
-        return pauseMs > 0 ? new Paused(stored.deliveryCount(), now.ms() + pauseMs) : new Ready(stored.deliveryCount());
+        if (pauseMs > 0) return new Paused(stored.deliveryCount(), now.ms() + pauseMs);
+        return stored.deliveryCount() == 0 ? Ready.NEW : new Ready(stored.deliveryCount());
     }
 
     /// The form in which it is stored.
     default StateBatch toStored(OffsetRange offsets, Moment now) {
         return switch (this) {
-            case Ready(int count) -> new StateBatch(offsets, DeliveryState.AVAILABLE, count);
+            case Ready(int count, var _) -> new StateBatch(offsets, DeliveryState.AVAILABLE, count);
             case Acquired(int count, var member, long untilMs, long lengthMs) -> {
                 var lock = new RecordLock(member, lengthMs, now.wallMs() + untilMs - now.ms());
                 yield new StateBatch(offsets, DeliveryState.AVAILABLE, count - 1, Pause.NONE, lock);

@@ -379,15 +379,17 @@ public final class InFlightRecords {
     }
 
     /// Releases the records that members have had for too long, and ends the pauses that are over. Returns how
-    /// many records were released.
+    /// many records were released. A delivery by an earlier leader does not count, since its acknowledgement may
+    /// have been lost with that leader.
     public long expireLocks(DeliveryLimits limits, long nowMs) {
         long before = runs.acquiredCount();
         if (nextExpiryMs <= nowMs) {
             nextExpiryMs = Long.MAX_VALUE;
             for (var run : List.copyOf(runs.all())) {
                 if (!(run.status() instanceof Acquired acquired)) continue;
-                if (acquired.untilMs() <= nowMs) release(run, limits.backoff(), "", limits, nowMs);
-                else noteLock(acquired);
+                if (acquired.untilMs() > nowMs) noteLock(acquired);
+                else if (inherited.contains(acquired.member(), run.first())) takeBack(run);
+                else release(run, limits.backoff(), "", limits, nowMs);
             }
         }
         endPauses(nowMs);
@@ -426,14 +428,30 @@ public final class InFlightRecords {
     }
 
     /// Makes the records available at once that an earlier leader has given to a member, which now fetches here:
-    /// Kafka's clients acknowledge records only in the session in which they got them. That is no failure, so it
-    /// is never the last delivery.
-    public void releaseEarlier(String member, DeliveryLimits limits) {
-        if (!inherited.removeHolder(member)) return;
-        forEach(0, endOffset(), status -> status.isHeldBy(member), run -> {
-            int deliveries = Math.min(run.status().deliveryCount(), limits.maxDeliveries() - 1);
-            change(run, new Ready(deliveries), true);
-        });
+    /// Kafka's clients acknowledge records only in the session in which they got them.
+    public void releaseEarlier(String member) {
+        if (inherited.removeHolder(member)) takeBack(member, new OffsetRange(0, endOffset()));
+    }
+
+    /// Makes records of a member available at once, because it cannot finish them through no fault of its own.
+    /// That delivery does not count.
+    public void takeBack(String member, OffsetRange offsets) {
+        forEach(offsets.first(), offsets.end(), status -> status.isHeldBy(member), this::takeBack);
+    }
+
+    private void takeBack(RecordRun run) {
+        change(run, new Ready(run.status().deliveryCount() - 1), true);
+    }
+
+    /// Lets all locks of a member last so much longer. Returns whether it has any.
+    public boolean extendLocks(String member, long addedMs) {
+        if (runs.acquiredCount() == 0) return false;
+        var held =
+                runs.all().stream().filter(run -> run.status().isHeldBy(member)).toList();
+        for (var run : held)
+            if (run.status() instanceof Acquired(int deliveries, var _, long untilMs, long lengthMs))
+                change(run, new Acquired(deliveries, member, untilMs + addedMs, lengthMs), true);
+        return !held.isEmpty();
     }
 
     /// The records before `offset` are deleted.

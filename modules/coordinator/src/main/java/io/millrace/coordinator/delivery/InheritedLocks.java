@@ -21,6 +21,11 @@ final class InheritedLocks {
         offsets = offsets.with(locked.first(), locked.end());
     }
 
+    /// Whether an earlier leader has given this record to this member.
+    boolean contains(String member, long offset) {
+        return holders.contains(member) && offsets.nextPresent(offset) == offset;
+    }
+
     /// Returns whether the member had such locks.
     boolean removeHolder(String member) {
         return holders.remove(member);

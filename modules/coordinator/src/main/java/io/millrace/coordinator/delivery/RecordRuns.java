@@ -130,7 +130,10 @@ final class RecordRuns {
         Long from = run != null && run.status() instanceof Ready ? Long.valueOf(first) : readyFirsts.higher(first);
         return from == null
                 ? null
-                : find(from, runs.lastEntry().getValue().end(), status -> status instanceof Ready(int n) && n > 0);
+                : find(
+                        from,
+                        runs.lastEntry().getValue().end(),
+                        status -> status instanceof Ready ready && !ready.isNew());
     }
 
     /// When the next pause ends; `Long.MAX_VALUE` if there is none.

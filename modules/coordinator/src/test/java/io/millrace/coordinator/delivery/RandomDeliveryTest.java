@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ class RandomDeliveryTest {
     private static final List<String> MEMBERS = List.of("a", "b", "c");
 
     /// Who has a record, and until when.
-    private record Lock(String member, long untilMs) {}
+    private record Lock(String member, long untilMs, boolean isInherited) {}
 
     private final TreeMap<Long, Lock> locks = new TreeMap<>();
     private final Set<Long> finished = new HashSet<>();
@@ -77,7 +78,7 @@ class RandomDeliveryTest {
             nowMs += random.nextInt(10);
             expire();
             var member = MEMBERS.get(random.nextInt(MEMBERS.size()));
-            switch (random.nextInt(20)) {
+            switch (random.nextInt(22)) {
                 case 0 -> {
                     records.release(member, random.nextBoolean(), LIMITS, nowMs);
                     locks.entrySet().removeIf(lock -> {
@@ -88,6 +89,11 @@ class RandomDeliveryTest {
                 }
                 case 1 -> restart(context);
                 case 2, 3, 4, 5, 6, 7, 8 -> acquire(member, random, context);
+                case 9 -> extendLocks(member, random.nextInt(50));
+                case 10 -> {
+                    records.takeBack(member, new OffsetRange(0, LOG_END));
+                    takeBack(lock -> lock.member().equals(member));
+                }
                 default -> acknowledge(member, random, context);
             }
             if (random.nextInt(3) == 0) store();
@@ -100,9 +106,22 @@ class RandomDeliveryTest {
         records.expireLocks(LIMITS, nowMs);
         locks.entrySet().removeIf(lock -> {
             boolean isExpired = lock.getValue().untilMs() <= nowMs;
-            if (isExpired) fail(lock.getKey());
+            if (isExpired && lock.getValue().isInherited())
+                deliveries[lock.getKey().intValue()]--;
+            else if (isExpired) fail(lock.getKey());
             return isExpired;
         });
+    }
+
+    private void takeBack(Predicate<Lock> isTaken) {
+        locks.forEach((offset, lock) -> deliveries[offset.intValue()] -= isTaken.test(lock) ? 1 : 0);
+        locks.values().removeIf(isTaken);
+    }
+
+    private void extendLocks(String member, long addedMs) {
+        assertEquals(records.hasAny(member), records.extendLocks(member, addedMs));
+        locks.replaceAll((_, lock) ->
+                lock.member().equals(member) ? new Lock(member, lock.untilMs() + addedMs, lock.isInherited()) : lock);
     }
 
     private void fail(long offset) {
@@ -110,6 +129,8 @@ class RandomDeliveryTest {
     }
 
     private void acquire(String member, Random random, String context) {
+        records.releaseEarlier(member);
+        takeBack(lock -> lock.isInherited() && lock.member().equals(member));
         if (ordered == null) acquireNext(member, random, context);
         else acquireByKey(ordered, member, 1 + random.nextInt(20), context);
     }
@@ -149,7 +170,7 @@ class RandomDeliveryTest {
                 assertTrue(!locks.containsKey(offset), context + ": two members have " + offset);
                 assertTrue(!finished.contains(offset), context + ": delivered again: " + offset);
                 assertEquals(++deliveries[(int) offset], part.deliveryCount(), context);
-                locks.put(offset, new Lock(member, nowMs + LIMITS.lockDurationMs()));
+                locks.put(offset, new Lock(member, nowMs + LIMITS.lockDurationMs(), false));
             }
         }
     }
@@ -199,7 +220,9 @@ class RandomDeliveryTest {
         records = new InFlightRecords(stored, new Moment(nowMs, nowMs));
         if (ordered != null) ordered = new OrderedRecords(records, BY_KEY);
         locks.clear();
-        locks.putAll(storedLocks);
+        // the locks are shorter than the time that a new leader leaves to their members
+        storedLocks.forEach(
+                (offset, lock) -> locks.put(offset, new Lock(lock.member(), nowMs + LIMITS.lockDurationMs(), true)));
         finished.retainAll(storedFinished);
         System.arraycopy(storedDeliveries, 0, deliveries, 0, LOG_END);
         assertTrue(finished.containsAll(accepted), context + ": an acknowledgement was forgotten");

@@ -38,14 +38,13 @@ public final class ShareAcknowledgeHandler
         if (lease.isPresent()) return acknowledgeLease(context, request, lease.get());
         int epoch = request.shareSessionEpoch();
         if (epoch == ShareSessions.INITIAL_EPOCH) return refuse(context, Errors.INVALID_SHARE_SESSION_EPOCH);
-        var sessions = requests.sessions(context);
+        var sessions = requests.sessions();
         return switch (sessions.of(context, request.groupId(), request.memberId(), epoch)) {
             case ShareSessions.Result.Refused(var code) -> refuse(context, code);
             case ShareSessions.Result.Active(var session) ->
                 acknowledgements(context, request).apply(session).map(codes -> {
-                    if (epoch == ShareSessions.FINAL_EPOCH) sessions.end(context, session);
-                    return response(context, codes)
-                            .setAcquisitionLockTimeoutMs(requests.lockDurationMs(context, session));
+                    if (epoch == ShareSessions.FINAL_EPOCH) sessions.end(session);
+                    return response(context, session, codes);
                 });
         };
     }
@@ -55,10 +54,7 @@ public final class ShareAcknowledgeHandler
         var refusal = ShareRequests.refusal(context, lease);
         if (refusal != Errors.NONE) return refuse(context, refusal);
         var session = ShareSession.ofLease(request.groupId(), request.memberId(), lease);
-        return acknowledgements(context, request)
-                .apply(session)
-                .map(codes -> response(context, codes)
-                        .setAcquisitionLockTimeoutMs(requests.lockDurationMs(context, session)));
+        return acknowledgements(context, request).apply(session).map(codes -> response(context, session, codes));
     }
 
     private ShareAcknowledgements acknowledgements(RequestContext context, ShareAcknowledgeRequestData request) {
@@ -73,14 +69,16 @@ public final class ShareAcknowledgeHandler
         return all;
     }
 
-    private static ShareAcknowledgeResponseData response(RequestContext context, Map<PartitionId, Errors> codes) {
+    private ShareAcknowledgeResponseData response(
+            RequestContext context, ShareSession session, Map<PartitionId, Errors> codes) {
         var hints = new LeaderHints(context, 0);
         var topics = new LinkedHashMap<Uuid, ShareAcknowledgeTopicResponse>();
         codes.forEach((partition, code) -> topics.computeIfAbsent(
                         partition.topicId(), id -> new ShareAcknowledgeTopicResponse().setTopicId(id))
                 .partitions()
                 .add(partitionData(partition, code, hints)));
-        var response = new ShareAcknowledgeResponseData();
+        var response = new ShareAcknowledgeResponseData()
+                .setAcquisitionLockTimeoutMs(requests.deliveries().lockDurationMs(context.shard(), session));
         topics.values().forEach(response.responses()::add);
         hints.leaderEndpoints((node, endpoint) -> new NodeEndpoint()
                         .setNodeId(node.id())

@@ -10,6 +10,7 @@ import io.millrace.request.RequestContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The acknowledgements of one request. Each goes to the event loop that delivers the partition. Belongs to the
@@ -44,12 +45,15 @@ final class ShareAcknowledgements {
     Promise<Map<PartitionId, Errors>> apply(ShareSession session) {
         var results = new LinkedHashMap<PartitionId, Promise<Errors>>();
         batches.forEach((partition, added) -> results.put(partition, apply(session, partition, added)));
-        return Promise.allOf(List.copyOf(results.values())).map(codes -> {
-            var byPartition = new LinkedHashMap<PartitionId, Errors>();
-            int index = 0;
-            for (var partition : results.keySet()) byPartition.put(partition, context.countError(codes.get(index++)));
-            return byPartition;
-        });
+        var stored = Promise.allOf(List.copyOf(results.values()));
+        return LockKeeper.during(stored, context.shard().loop(), deliveries, session)
+                .map(codes -> {
+                    var byPartition = new LinkedHashMap<PartitionId, Errors>();
+                    int index = 0;
+                    for (var partition : results.keySet())
+                        byPartition.put(partition, context.countError(codes.get(index++)));
+                    return byPartition;
+                });
     }
 
     private Promise<Errors> apply(ShareSession session, PartitionId partition, AcknowledgementBatches added) {
@@ -63,6 +67,10 @@ final class ShareAcknowledgements {
             return Promise.completed(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         if (acknowledgements.get().isEmpty()) return Promise.completed(Errors.NONE);
         var key = new SharePartition(session.group(), partition.topicId(), partition.index());
+        // the locks of a lease are found by its partitions
+        if (session.lease() != null) session.add(partition);
+        long lockNs = TimeUnit.MILLISECONDS.toNanos(deliveries.lockDurationMs(context.shard(), session));
+        session.unacknowledged().onAcknowledged(partition, acknowledgements.get(), deliveries.nowNs(), lockNs);
 
         var shards = deliveries.shards();
         return shards.call(

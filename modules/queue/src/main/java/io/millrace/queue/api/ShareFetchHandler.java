@@ -25,14 +25,19 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
     /// Estimated heap of a waiting fetch per partition.
     private static final long WAITING_BYTES_PER_PARTITION = 512;
 
-    private static final Set<Errors> LASTING_REFUSALS =
-            Set.of(Errors.UNKNOWN_TOPIC_ID, Errors.SHARE_SESSION_NOT_FOUND, Errors.POLICY_VIOLATION);
+    private static final Set<Errors> LASTING_REFUSALS = Set.of(Errors.UNKNOWN_TOPIC_ID, Errors.POLICY_VIOLATION);
 
     /// `ShareAcquireMode.RECORD_LIMIT`.
     private static final byte RECORD_LIMIT = 1;
 
     /// The longest delay of an error after which clients try again at once.
     private static final int MAX_REFUSAL_DELAY_MS = 5_000;
+
+    /// The longest wait for a member that has records. Its client may fetch ahead, and then sends their
+    /// acknowledgements only after the response.
+    private static final int MAX_WAIT_WITH_RECORDS_MS = 500;
+
+    private static final long NS_PER_MS = 1_000_000;
 
     private final ShareRequests requests;
     private final int maxBytes;
@@ -54,13 +59,13 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
         if (lease.isPresent()) return fetchLease(context, request, lease.get(), acknowledgements);
         if (request.shareSessionEpoch() == ShareSessions.INITIAL_EPOCH && !acknowledgements.isEmpty())
             return refuse(context, Errors.INVALID_REQUEST, "the first request of a session has acknowledgements");
-        var sessions = requests.sessions(context);
+        var sessions = requests.sessions();
         return switch (sessions.of(context, request.groupId(), request.memberId(), request.shareSessionEpoch())) {
             case ShareSessions.Result.Refused(var code) -> refuseSession(context, request, code);
             case ShareSessions.Result.Active(var session) -> {
                 boolean isLast = request.shareSessionEpoch() == ShareSessions.FINAL_EPOCH;
                 if (!isLast && !sessions.update(session, request)) {
-                    sessions.end(context, session);
+                    sessions.end(session);
                     yield refuseSession(context, request, Errors.SHARE_SESSION_LIMIT_REACHED);
                 }
                 // first, because finished records do not count towards the limit of record locks any more
@@ -69,7 +74,7 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
                         ? Promise.completed(List.<Outcome>of())
                         : fetch(context, request, session);
                 yield fetched.flatMap(outcomes -> stored.map(codes -> {
-                    if (isLast) sessions.end(context, session);
+                    if (isLast) sessions.end(session);
                     return response(context, session, outcomes, codes);
                 }));
             }
@@ -124,19 +129,21 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
         boolean isRecordLimit = request.shareAcquireMode() == RECORD_LIMIT;
         int maxRecords = isRecordLimit
                 ? request.maxRecords()
-                : session.pace()
-                        .nextCount(request.maxRecords(), requests.deliveries().nowNs());
+                : session.nextCount(request.maxRecords(), requests.deliveries().nowNs());
         var options = new AcquireOptions(maxRecords, Math.max(1, request.batchSize()), isRecordLimit);
         var wanted = new AcquireRequest(session, options, allowedBytes, partitions.size(), 0);
         if (!context.reserveMemory(WAITING_BYTES_PER_PARTITION * partitions.size()))
             return delay(context, request, List.of());
-        return new WaitingShareFetch(context, requests.deliveries(), session.group(), wanted, partitions)
-                .start(context.memory().allowedWaitMs(request.maxWaitMs()))
+        boolean hasRecords =
+                session.unacknowledged().hasAny(_ -> true, requests.deliveries().nowNs());
+        int maxWaitMs = hasRecords ? Math.min(request.maxWaitMs(), MAX_WAIT_WITH_RECORDS_MS) : request.maxWaitMs();
+        return new WaitingShareFetch(context, requests.deliveries(), wanted, partitions)
+                .start(context.memory().allowedWaitMs(maxWaitMs))
                 .flatMap(outcomes -> delayLastingRefusals(context, request, outcomes));
     }
 
-    /// The client tries again at once: for as long as an unknown topic is in its metadata, an abandoned connection
-    /// has a newer session, or a budget is full. So the response comes as late as an empty one.
+    /// The client tries again at once, for as long as an unknown topic is in its metadata or a budget is full. So
+    /// the response comes as late as an empty one.
     private static Promise<List<Outcome>> delayLastingRefusals(
             RequestContext context, ShareFetchRequestData request, List<Outcome> outcomes) {
         boolean isLasting = !outcomes.isEmpty()
@@ -148,7 +155,7 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
 
     /// Completes when an empty response would be sent.
     private static <T> Promise<T> delay(RequestContext context, ShareFetchRequestData request, T result) {
-        long delayNs = Math.clamp(request.maxWaitMs(), 0, MAX_REFUSAL_DELAY_MS) * 1_000_000L;
+        long delayNs = Math.clamp(request.maxWaitMs(), 0, MAX_REFUSAL_DELAY_MS) * NS_PER_MS;
         var promise = new Promise<T>();
         context.shard().loop().schedule(delayNs, () -> promise.complete(result));
         return promise;
@@ -156,24 +163,27 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
 
     private ShareFetchResponseData response(
             RequestContext context, ShareSession session, List<Outcome> outcomes, Map<PartitionId, Errors> stored) {
+        long nowNs = requests.deliveries().nowNs();
+        int lockMs = requests.deliveries().lockDurationMs(context.shard(), session);
         int count = 0;
         for (var outcome : outcomes) {
             if (!(outcome.result() instanceof AcquireResult.Acquired acquired)) continue;
             session.moveToBack(outcome.partition());
+            session.unacknowledged().onDelivered(outcome.partition(), acquired.count(), nowNs, lockMs * NS_PER_MS);
             count += acquired.count();
         }
-        session.pace().onDelivered(count, requests.deliveries().nowNs());
+        session.onDelivered(count, nowNs);
         return new ShareFetchResponseBuilder(context, session.lease() != null)
                 .build(outcomes, stored)
-                .setAcquisitionLockTimeoutMs(requests.lockDurationMs(context, session));
+                .setAcquisitionLockTimeoutMs(lockMs);
     }
 
-    /// If there are too many sessions, the client tries again at once. So the error comes as late as an empty
+    /// If it cannot open a session, the client tries again at once. So the error comes as late as an empty
     /// response.
     private static Promise<ShareFetchResponseData> refuseSession(
             RequestContext context, ShareFetchRequestData request, Errors code) {
         var refusal = refuse(context, code, code.message());
-        return code == Errors.SHARE_SESSION_LIMIT_REACHED
+        return code == Errors.SHARE_SESSION_LIMIT_REACHED || request.shareSessionEpoch() == ShareSessions.INITIAL_EPOCH
                 ? refusal.flatMap(response -> delay(context, request, response))
                 : refusal;
     }

@@ -62,10 +62,4 @@ final class ShareFetchPartition {
         result = newResult;
         isWaiting = newResult instanceof AcquireResult.Nothing;
     }
-
-    /// Releases the records, because they are not sent.
-    void release() {
-        if (result instanceof AcquireResult.Acquired acquired) acquired.release();
-        result = null;
-    }
 }

@@ -76,8 +76,7 @@ final class ShareFetchResponseBuilder {
                                     .setLastOffset(part.offsets().end() - 1)
                                     .setDeliveryCount((short) part.deliveryCount()));
             }
-            // An abandoned connection of the member has begun a newer session, which ends with that connection.
-            // Clients do not expect this error for a partition.
+            // The session has ended on another connection. Clients do not expect this error for a partition.
             case AcquireResult.Refused(var code) when code == Errors.SHARE_SESSION_NOT_FOUND -> {}
             case AcquireResult.Refused(var code)
             when code == Errors.POLICY_VIOLATION ->

@@ -1,6 +1,7 @@
 package io.millrace.queue.api;
 
 import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
@@ -8,6 +9,7 @@ import io.millrace.net.Loop;
 import io.millrace.queue.delivery.AcquireRequest;
 import io.millrace.queue.delivery.AcquireResult;
 import io.millrace.queue.delivery.ShareDeliveries;
+import io.millrace.queue.delivery.ShareSession;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.request.RequestContext;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The event loops of the partitions are asked one after the other, because what the member gets from one counts
 /// for the next. A partition without records notifies the fetch when there are some.
-final class WaitingShareFetch {
+final class WaitingShareFetch implements ShareSession.PendingFetch {
 
     private static final long NS_PER_MS = 1_000_000;
 
@@ -44,7 +46,7 @@ final class WaitingShareFetch {
 
     private final List<ShareFetchPartition> partitions;
     private final Promise<List<Outcome>> promise = new Promise<>();
-    private final Runnable onClose = this::onClientClosed;
+    private final Runnable onClose = this::cancelNow;
     private Loop.@Nullable Timer timeoutTimer;
     private int count;
     private long bytes;
@@ -60,11 +62,7 @@ final class WaitingShareFetch {
     /// @param request    what the member wants of all partitions together
     /// @param partitions in the order in which the member should get records of them
     WaitingShareFetch(
-            RequestContext context,
-            ShareDeliveries deliveries,
-            String group,
-            AcquireRequest request,
-            List<PartitionId> partitions) {
+            RequestContext context, ShareDeliveries deliveries, AcquireRequest request, List<PartitionId> partitions) {
         this.context = context;
         this.deliveries = deliveries;
         var image = context.image();
@@ -73,7 +71,7 @@ final class WaitingShareFetch {
         this.request = hasViews ? request.limitedToBytes(MAX_VIEW_BYTES) : request;
         this.partitions = new ArrayList<>(partitions.size());
         for (var id : partitions) {
-            var key = new SharePartition(group, id.topicId(), id.index());
+            var key = new SharePartition(request.session().group(), id.topicId(), id.index());
             var owner = deliveries.shards().owner(image.sourceId(id.topicId()), id.index());
             this.partitions.add(new ShareFetchPartition(key, owner, this::onChange));
         }
@@ -84,6 +82,7 @@ final class WaitingShareFetch {
     /// @return the partitions with records or an error; empty if there is nothing
     Promise<List<Outcome>> start(int maxWaitMs) {
         isLastRound = maxWaitMs <= 0;
+        request.session().onFetchStarted(this);
         readNext();
         if (!promise.isDone()) {
             if (!isLastRound) timeoutTimer = context.shard().loop().schedule(maxWaitMs * NS_PER_MS, this::onTimeout);
@@ -112,14 +111,16 @@ final class WaitingShareFetch {
             if (!promise.isDone()) context.shard().loop().schedule(MEMORY_RETRY_NS, () -> due.forEach(this::readAgain));
             return;
         }
-        deliveries
+        var round = deliveries
                 .shards()
                 .call(
                         owner,
                         context.shard(),
                         shard -> new AcquisitionRound(deliveries.of(shard), due, remaining, mayWait).run(),
-                        () -> refuseAll(due))
+                        () -> refuseAll(due));
+        LockKeeper.during(round, context.shard().loop(), deliveries, request.session())
                 .thenAccept(_ -> {
+                    hideNewLeaders(due);
                     int usedBytes = 0;
                     for (var partition : due) usedBytes += count(partition);
                     // the first batch may be larger
@@ -127,6 +128,26 @@ final class WaitingShareFetch {
                     else context.memory().release(reservedBytes - usedBytes);
                     readNext();
                 });
+    }
+
+    /// A client that learns of a new leader drops its acknowledgements for the former leader, and the jobs would
+    /// run again. So it is not told of any new leader until it has acknowledged the records of those partitions.
+    private void hideNewLeaders(List<ShareFetchPartition> due) {
+        var redirected = due.stream()
+                .filter(partition -> partition.result() instanceof AcquireResult.Refused(var code)
+                        && code == Errors.NOT_LEADER_OR_FOLLOWER)
+                .toList();
+        if (!redirected.isEmpty() && request.session().unacknowledged().hasAny(this::hasMoved, deliveries.nowNs()))
+            redirected.forEach(partition -> partition.setResult(AcquireResult.NOTHING));
+    }
+
+    private boolean hasMoved(PartitionId id) {
+        var image = context.image();
+        return image.partition(new PartitionId(image.sourceId(id.topicId()), id.index()))
+                .map(PartitionState::leader)
+                .filter(leader -> leader != PartitionState.NO_LEADER
+                        && leader != context.shard().nodeId())
+                .isPresent();
     }
 
     /// The partitions of one loop that are due; none if the member has enough.
@@ -172,7 +193,7 @@ final class WaitingShareFetch {
     }
 
     private void onRoundDone() {
-        if (isCancelled) discard();
+        if (isCancelled || request.session().hasEnded()) discard();
         else if (isLastRound || count > 0 || hasAvailable() || hasError()) finish();
     }
 
@@ -224,17 +245,30 @@ final class WaitingShareFetch {
         promise.complete(outcomes);
     }
 
-    /// The client has disconnected before the response. Its session ends too, which releases the records for
-    /// others.
-    private void onClientClosed() {
+    @Override
+    public void cancel(Runnable next) {
+        Shards.execute(context.shard(), () -> {
+            cancelNow();
+            promise.thenAccept(_ -> next.run());
+        });
+    }
+
+    private void cancelNow() {
         if (promise.isDone()) return;
         isCancelled = true;
         if (!isReading) discard();
     }
 
+    /// The member will never see its records, so they go back without having used up a delivery.
     private void discard() {
         stopWaiting();
-        partitions.forEach(ShareFetchPartition::release);
+        for (var partition : partitions) {
+            if (!(partition.result() instanceof AcquireResult.Acquired acquired)) continue;
+            acquired.release();
+            var owner = partition.owner();
+            var member = request.session().member();
+            Shards.execute(owner, () -> deliveries.of(owner).takeBack(partition.key(), member, acquired.records()));
+        }
         promise.complete(List.of());
     }
 
@@ -242,6 +276,7 @@ final class WaitingShareFetch {
         if (timeoutTimer != null) timeoutTimer.cancel();
         timeoutTimer = null;
         context.connectionState().removeCleanup(onClose);
+        request.session().onFetchEnded(this);
         for (var shard : deliveries.shards().all()) {
             var waiting = partitions.stream()
                     .filter(partition -> partition.isWaiting() && partition.owner() == shard)

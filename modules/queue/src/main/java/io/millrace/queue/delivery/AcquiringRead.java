@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// Gives a member available records of a partition. Belongs to the loop of the partition.
 ///
 /// Only the headers of batches are read, unless the order of deliveries depends on the records. The bytes are sent
-/// from the file, as for other consumers.
+/// from the file, as for other consumers, unless they are [trimmed][TrimmedBatches].
 final class AcquiringRead {
     private static final Logger LOG = LoggerFactory.getLogger(AcquiringRead.class);
 
@@ -115,11 +115,13 @@ final class AcquiringRead {
         return visible.read(offset, maxBytes).flatMap(read -> switch (read) {
             case VisibleRecords.Missing(var result) -> Promise.completed(result);
             case VisibleRecords.Batches batches -> {
-                var selected = new SelectedBatches(selection, knownEnd);
+                var selected = new SelectedBatches(selection, knownEnd, request.maxBytes());
                 var result = deliver(batches, selected, selection);
                 if (result == null) yield selected.isAtUnknownGaps() ? findGaps() : run();
                 visible.readAhead(records.firstNewOffset(), maxBytes);
-                yield Promise.completed(result);
+                yield result instanceof AcquireResult.Acquired acquired
+                        ? TrimmedBatches.of(source, acquired, selected.used())
+                        : Promise.completed(result);
             }
         });
     }

@@ -11,4 +11,5 @@ record DeliveryLoop(
         DeliveryContext context,
         DeliverySettingsCache settings,
         DeliveryMetrics metrics,
-        LookaheadMemory memory) {}
+        LookaheadMemory memory,
+        ParsedBatches parsedBatches) {}

@@ -70,6 +70,10 @@ final class DeliverySource {
         return loop.memory();
     }
 
+    ParsedBatches parsedBatches() {
+        return loop.parsedBatches();
+    }
+
     HeaderMonitor headers() {
         return headers;
     }

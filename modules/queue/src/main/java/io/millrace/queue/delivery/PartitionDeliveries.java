@@ -1,6 +1,7 @@
 package io.millrace.queue.delivery;
 
 import io.millrace.coordinator.delivery.Acknowledgement;
+import io.millrace.coordinator.delivery.AcquiredRecords;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.model.DeliveryCounts;
@@ -49,17 +50,11 @@ public final class PartitionDeliveries {
     private boolean isChecking;
     private boolean isDraining;
 
-    PartitionDeliveries(
-            Shard shard,
-            DeliveryContext context,
-            DeliveryMetrics metrics,
-            LookaheadMemory memory,
-            DeliveryBudget budget) {
+    PartitionDeliveries(DeliveryLoop loop, DeliveryBudget budget) {
+        this.loop = loop;
+        this.shard = loop.shard();
         this.budget = budget;
         budget.track(deliveries::size);
-        this.shard = shard;
-        this.loop =
-                new DeliveryLoop(shard, context, new DeliverySettingsCache(shard, context.configs()), metrics, memory);
     }
 
     public DeliverySettingsCache settings() {
@@ -212,6 +207,24 @@ public final class PartitionDeliveries {
         if (!settings().of(key.group(), partition.topic()).beginsWithFirstRecord()) return DeliveryCounts.NONE;
         long ready = partition.highWatermark() - partition.logStartOffset();
         return new DeliveryCounts(Math.max(0, ready), 0, 0, 0, DeliveryCounts.NO_TIME, null);
+    }
+
+    /// Makes records available again that a member has acquired, but never received.
+    public void takeBack(SharePartition key, String member, List<AcquiredRecords> records) {
+        var delivery = deliveries.get(key);
+        if (delivery != null) delivery.takeBack(member, records);
+    }
+
+    /// See [ShareDeliveries#extendLocks].
+    void extendLocks(ShareSession session, long addedMs) {
+        var keys = session.lease() == null
+                ? bySession.getOrDefault(session.id(), Set.of()).stream().map(Use::key)
+                : session.partitions().stream()
+                        .map(id -> new SharePartition(session.group(), id.topicId(), id.index()));
+        for (var key : keys.toList()) {
+            var delivery = deliveries.get(key);
+            if (delivery != null) delivery.extendLocks(session.member(), addedMs);
+        }
     }
 
     /// A member does not fetch from a partition any more.

@@ -2,6 +2,7 @@ package io.millrace.queue.delivery;
 
 import io.millrace.coordinator.delivery.AcknowledgeType;
 import io.millrace.coordinator.delivery.Acknowledgement;
+import io.millrace.coordinator.delivery.AcquiredRecords;
 import io.millrace.coordinator.delivery.InFlightRecords;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ClusterLevel;
@@ -127,8 +128,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         }
         var lease = request.session().lease();
         if (lease != null && lease.isProbe()) return Promise.completed(probe());
-        if (lease == null)
-            known.records().releaseEarlier(request.member(), source.settings().limits());
+        if (lease == null) known.records().releaseEarlier(request.member());
         int memberCount = Math.max(1, members.count(context.nowMs()));
         int count = locks.countFor(request, memberCount);
         if (count == 0) return Promise.completed(AcquireResult.NOTHING);
@@ -361,6 +361,18 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     /// Whether the state in memory is older than a reset of the group's offsets.
     boolean isOlderThan(int stateEpoch) {
         return state != null && state.writer().stateEpoch() < stateEpoch;
+    }
+
+    /// See [InFlightRecords#extendLocks].
+    void extendLocks(String member, long addedMs) {
+        if (state != null && state.records().extendLocks(member, addedMs)) passChangesOn();
+    }
+
+    /// See [InFlightRecords#takeBack].
+    void takeBack(String member, List<AcquiredRecords> records) {
+        if (state == null) return;
+        for (var each : records) state.records().takeBack(member, each.offsets());
+        onChanged();
     }
 
     private void expireLocks() {

@@ -23,7 +23,15 @@ public final class ShareDeliveries {
         this.context = context;
         var budget = new DeliveryBudget(metrics.memory());
         this.byLoop = shards.all().stream()
-                .map(shard -> new PartitionDeliveries(shard, context, metrics, memory, budget))
+                .map(shard -> new PartitionDeliveries(
+                        new DeliveryLoop(
+                                shard,
+                                context,
+                                new DeliverySettingsCache(shard, context.configs()),
+                                metrics,
+                                memory,
+                                new ParsedBatches(shard, context, shards.all().size())),
+                        budget))
                 .toList();
         shards.all().getFirst().loop().execute(() -> scheduleRemoval(metrics));
     }
@@ -58,6 +66,19 @@ public final class ShareDeliveries {
     /// Nanoseconds on a clock that does not go back.
     public long nowNs() {
         return context.clock().monotonicNs();
+    }
+
+    /// The duration of a member's record locks. On the loop of `shard`.
+    public int lockDurationMs(Shard shard, ShareSession session) {
+        return (int)
+                session.adjust(of(shard).settings().limitsOf(session.group())).lockDurationMs();
+    }
+
+    /// Extends the locks of a member, because this node holds it back between these times. Any thread.
+    public void extendLocks(ShareSession session, long fromNs, long untilNs) {
+        long addedMs = Math.ceilDiv(session.addDelay(fromNs, untilNs), TimeUnit.MILLISECONDS.toNanos(1));
+        if (addedMs == 0) return;
+        for (var shard : shards.all()) Shards.execute(shard, () -> of(shard).extendLocks(session, addedMs));
     }
 
     /// The member of a share session does not fetch from a partition any more. Any thread.

@@ -56,7 +56,7 @@ class LeaseTest extends DeliveryNodeTest {
         passSeconds(99);
         assertEquals(1, counts().inFlight());
         passSeconds(2);
-        assertEquals(List.of("0: 0-0 x2"), b.fetch(0));
+        assertEquals(List.of("0: 0-0 x1"), b.fetch(0));
     }
 
     @Test
@@ -67,7 +67,7 @@ class LeaseTest extends DeliveryNodeTest {
         start();
 
         assertEquals(List.of(), ShareMember.acquired(b.send(b.request(0).setMaxWaitMs(0))));
-        assertEquals(List.of("0: 0-0 x2"), a.fetch(0));
+        assertEquals(List.of("0: 0-0 x1"), a.fetch(0));
         assertEquals(Errors.INVALID_RECORD_STATE, acknowledge("a", DEFAULTS, 0, AcknowledgeType.RELEASE), "relayed");
     }
 
@@ -113,6 +113,7 @@ class LeaseTest extends DeliveryNodeTest {
         var waiting = b.send(b.request(0).setMaxWaitMs(10_000));
         fixture.advanceTime(2_000);
         assertEquals(List.of("0: 0-0 x2"), ShareMember.acquired(waiting));
+        b.acknowledge(0, 0, AcknowledgeType.ACCEPT);
         waiting = b.send(b.request().setMaxWaitMs(10_000));
         fixture.advanceTime(2_999);
         assertFalse(waiting.isDone());

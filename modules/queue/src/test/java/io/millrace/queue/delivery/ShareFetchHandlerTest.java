@@ -156,7 +156,7 @@ class ShareFetchHandlerTest extends DeliveryNodeTest {
         assertEquals(Errors.NONE.code(), code(a.acknowledge(4, 4, RELEASE)));
         start();
         assertEquals(List.of("0: 4-4 x2"), b.fetch(0));
-        assertEquals(List.of("0: 0-0 x2", "0: 3-3 x2", "0: 5-5 x2"), a.fetch(0));
+        assertEquals(List.of("0: 0-0 x1", "0: 3-3 x1", "0: 5-5 x1"), a.fetch(0));
     }
 
     /// Otherwise the next leader could begin later, and nobody would get the records in between.
@@ -218,25 +218,6 @@ class ShareFetchHandlerTest extends DeliveryNodeTest {
         assertEquals(List.of("0: 1-1 x1"), new ShareMember(fixture, requests, "b", 0).fetch(0));
     }
 
-    /// A node that was paused may read a connection that the member has given up after its new one.
-    @Test
-    void aLateFetchOfAnAbandonedConnectionOnlyDelaysTheMember() {
-        a.fetch(0);
-        var abandoned = new ShareMember(fixture, requests, "a", 0);
-        abandoned.fetch(0);
-        fixture.advanceTime(500);
-        append(1);
-        var superseded = a.send(a.request());
-        assertFalse(superseded.isDone(), "the member would fetch in a busy loop");
-        fixture.advanceTime(500);
-        for (var topic : superseded.value().responses())
-            for (var partition : topic.partitions()) assertEquals(Errors.NONE.code(), partition.errorCode());
-        assertEquals(List.of(), acquired(superseded));
-
-        abandoned.disconnect();
-        assertEquals(List.of("0: 0-0 x1"), a.fetch());
-    }
-
     @Test
     void aMemberThatEndsItsSessionReleasesItsRecords() {
         append(2);
@@ -282,7 +263,7 @@ class ShareFetchHandlerTest extends DeliveryNodeTest {
 
     @Test
     void aClientWaitsIfThereAreTooManySessions() {
-        for (int i = 0; i < 2; i++) new ShareMember(fixture, requests, "m" + i, 0).fetch(0);
+        for (int i = 0; i < 4; i++) new ShareMember(fixture, requests, "m" + i, 0).fetch(0);
         var refused = a.send(a.request(0));
         assertFalse(refused.isDone());
         fixture.advanceTime(500);

@@ -7,6 +7,7 @@ import io.millrace.queue.api.ShareAcknowledgeHandler;
 import io.millrace.queue.api.ShareFetchHandler;
 import io.millrace.queue.api.ShareRequests;
 import io.millrace.queue.api.ShareSessions;
+import io.millrace.request.ConnectionState;
 import io.millrace.request.ShardFixture;
 import io.millrace.request.TestConnection;
 import io.millrace.request.TestFrame;
@@ -38,7 +39,7 @@ final class ShareMember {
     private final ShareRequests requests;
     private final String id;
     private final Uuid topic;
-    private final TestConnection connection;
+    private TestConnection connection;
     private int epoch;
     private @Nullable Lease lease;
 
@@ -55,6 +56,17 @@ final class ShareMember {
         this.id = id;
         this.topic = topic;
         this.connection = new TestConnection(fixture.loops.get(loop));
+    }
+
+    /// Sends further requests over a new connection, and returns the former one, which stays open.
+    TestConnection connectTo(int loop) {
+        var former = connection;
+        connection = new TestConnection(fixture.loops.get(loop));
+        return former;
+    }
+
+    ConnectionState connectionState() {
+        return ConnectionState.of(connection);
     }
 
     /// Its requests have no session from now on.

@@ -41,7 +41,8 @@ class TraitsReaderTest {
                     context,
                     new DeliverySettingsCache(shard, context.configs()),
                     new DeliveryMetrics(Metrics.NONE),
-                    new LookaheadMemory(0, MemoryAccount.UNLIMITED));
+                    new LookaheadMemory(0, MemoryAccount.UNLIMITED),
+                    new ParsedBatches(shard, context, 1));
             var source = new DeliverySource(new SharePartition("app", ShardFixture.ORDERS, 0), fixture.orders(0), loop);
 
             for (long first = 0; first < 3; first++) {
