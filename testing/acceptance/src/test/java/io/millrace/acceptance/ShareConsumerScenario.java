@@ -1,5 +1,9 @@
 package io.millrace.acceptance;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import java.util.HexFormat;
+import java.util.Random;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -70,24 +74,25 @@ class ShareConsumerScenario {
     void severalMembersConsumeOnePartition() {
         var topic = TestTopics.create(broker, "jobs", 1);
         var group = group();
-        produce(topic, 0, 3_000);
+        var produced = new AtomicInteger();
         var values = new ArrayList<String>();
         try (var a = member(group, topic, "max.poll.records", "100");
                 var b = member(group, topic, "max.poll.records", "100")) {
             var counts = new int[2];
-            Await.until("all records", () -> {
+            Await.until("all records, and some for each member", () -> {
+                // a member may take all records before the other has joined
+                if (values.size() == produced.get()) produce(topic, produced.getAndAdd(3_000), 3_000);
                 for (var entry : Map.of(0, a, 1, b).entrySet()) {
                     for (var record : entry.getValue().poll(ShareMembers.POLL)) {
                         values.add(record.value());
                         counts[entry.getKey()]++;
                     }
                 }
-                return values.size() >= 3_000;
+                return values.size() >= produced.get() && counts[0] > 0 && counts[1] > 0;
             });
-            assertTrue(counts[0] > 0 && counts[1] > 0, "one member got everything: " + List.of(counts[0], counts[1]));
         }
-        assertEquals(3_000, values.size());
-        assertEquals(expected(3_000), new TreeSet<>(values));
+        assertEquals(produced.get(), values.size());
+        assertEquals(expected(produced.get()), new TreeSet<>(values));
     }
 
     @Test
@@ -114,6 +119,61 @@ class ShareConsumerScenario {
         try (var member = member(group, topic)) {
             assertEquals("r10", ShareMembers.poll(member, 1).getFirst().value());
         }
+    }
+
+    @Test
+    @MillraceOnly("Kafka sends the whole batch")
+    void aJobOfALargeBatchCostsLittleMoreThanItsOwnSize() {
+        var topic = TestTopics.create(broker, "batched", 1);
+        var jobs = produceOneBatch(topic, 4_000, 90);
+        try (var member = member(group(), topic, "max.poll.records", "1", "share.acquire.mode", "record_limit")) {
+            var got = ShareMembers.poll(member, 200);
+            assertEquals(jobs.subList(0, 200), got.stream().map(ConsumerRecord::value).toList());
+            double bytes = metric(member, "incoming-byte-total")
+                    + metric(member, "outgoing-byte-total");
+            assertTrue(bytes / got.size() < 1_000, bytes / got.size() + " bytes for each job");
+        }
+    }
+
+    /// The batch is compressed, so it is sent whole, and the pause after it is longer than the lock.
+    @Test
+    @MillraceOnly("in Kafka the locks expire during the pause")
+    void aQuotaCostsNoDelivery() {
+        var topic = TestTopics.create(broker, "throttled", 1);
+        var group = group();
+        TestTopics.setGroupConfig(broker, group, "share.record.lock.duration.ms", "5000");
+        broker.run("quota", "set", "consumer_byte_rate=20000", "--client-id", group);
+        var jobs = produceOneBatch(topic, 400, 1_500, "compression.type", "gzip");
+        try (var member = member(group, topic, "client.id", group)) {
+            var got = ShareMembers.poll(member, jobs.size());
+            assertEquals(Set.of(Optional.empty()), Set.copyOf(member.commitSync().values()));
+            assertEquals(jobs, got.stream().map(ConsumerRecord::value).toList());
+            assertTrue(metric(member, "fetch-throttle-time-max") > 5_000);
+        }
+    }
+
+    /// The jobs are random hexadecimal digits.
+    private static List<String> produceOneBatch(String topic, int count, int chars, String... settings) {
+        var all = Stream.concat(Stream.of("batch.size", "1000000", "linger.ms", "60000"), Stream.of(settings));
+        var random = new Random(count);
+        var jobs = new ArrayList<String>();
+        try (var producer = ShareMembers.producer(broker, all.toArray(String[]::new))) {
+            for (int i = 0; i < count; i++) {
+                var bytes = new byte[chars / 2];
+                random.nextBytes(bytes);
+                jobs.add(HexFormat.of().formatHex(bytes));
+                var _ = producer.send(new ProducerRecord<>(topic, jobs.getLast()));
+            }
+        }
+        return jobs;
+    }
+
+    private static double metric(KafkaShareConsumer<String, String> member, String name) {
+        return member.metrics().entrySet().stream()
+                .filter(each -> !each.getKey().tags().containsKey("node-id") && each.getKey().name().equals(name))
+                .map(each -> (Double) each.getValue().metricValue())
+                .findFirst()
+                .orElseThrow();
     }
 
     /// The lock of the records expires while their member does not poll.
