@@ -1,21 +1,21 @@
 package io.millrace.acceptance;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
-import java.util.HexFormat;
-import java.util.Random;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
@@ -128,9 +128,10 @@ class ShareConsumerScenario {
         var jobs = produceOneBatch(topic, 4_000, 90);
         try (var member = member(group(), topic, "max.poll.records", "1", "share.acquire.mode", "record_limit")) {
             var got = ShareMembers.poll(member, 200);
-            assertEquals(jobs.subList(0, 200), got.stream().map(ConsumerRecord::value).toList());
-            double bytes = metric(member, "incoming-byte-total")
-                    + metric(member, "outgoing-byte-total");
+            assertEquals(
+                    jobs.subList(0, 200),
+                    got.stream().map(ConsumerRecord::value).toList());
+            double bytes = metric(member, "incoming-byte-total") + metric(member, "outgoing-byte-total");
             assertTrue(bytes / got.size() < 1_000, bytes / got.size() + " bytes for each job");
         }
     }
@@ -146,7 +147,8 @@ class ShareConsumerScenario {
         var jobs = produceOneBatch(topic, 400, 1_500, "compression.type", "gzip");
         try (var member = member(group, topic, "client.id", group)) {
             var got = ShareMembers.poll(member, jobs.size());
-            assertEquals(Set.of(Optional.empty()), Set.copyOf(member.commitSync().values()));
+            assertEquals(
+                    Set.of(Optional.empty()), Set.copyOf(member.commitSync().values()));
             assertEquals(jobs, got.stream().map(ConsumerRecord::value).toList());
             assertTrue(metric(member, "fetch-throttle-time-max") > 5_000);
         }
@@ -170,7 +172,8 @@ class ShareConsumerScenario {
 
     private static double metric(KafkaShareConsumer<String, String> member, String name) {
         return member.metrics().entrySet().stream()
-                .filter(each -> !each.getKey().tags().containsKey("node-id") && each.getKey().name().equals(name))
+                .filter(each -> !each.getKey().tags().containsKey("node-id")
+                        && each.getKey().name().equals(name))
                 .map(each -> (Double) each.getValue().metricValue())
                 .findFirst()
                 .orElseThrow();

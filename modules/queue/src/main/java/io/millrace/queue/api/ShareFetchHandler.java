@@ -72,7 +72,7 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
                 var stored = acknowledgements.apply(session);
                 var fetched = isLast || request.isRenewAck()
                         ? Promise.completed(List.<Outcome>of())
-                        : fetch(context, request, session);
+                        : fetch(context, request, session, stored);
                 yield fetched.flatMap(outcomes -> stored.map(codes -> {
                     if (isLast) sessions.end(session);
                     return response(context, session, outcomes, codes);
@@ -93,7 +93,7 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
             for (var partition : topic.partitions())
                 session.add(new PartitionId(topic.topicId(), partition.partitionIndex()));
         var stored = acknowledgements.apply(session);
-        return fetch(context, request, session)
+        return fetch(context, request, session, stored)
                 .flatMap(outcomes -> stored.map(codes -> response(context, session, outcomes, codes)));
     }
 
@@ -121,7 +121,8 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
         return all;
     }
 
-    private Promise<List<Outcome>> fetch(RequestContext context, ShareFetchRequestData request, ShareSession session) {
+    private Promise<List<Outcome>> fetch(
+            RequestContext context, ShareFetchRequestData request, ShareSession session, Promise<?> stored) {
         var quotas = context.quotas();
         int allowedBytes = Math.min(quotas == null ? maxBytes : quotas.limitFetchBytes(maxBytes), request.maxBytes());
         var partitions = session.partitions();
@@ -137,7 +138,7 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
         boolean hasRecords =
                 session.unacknowledged().hasAny(_ -> true, requests.deliveries().nowNs());
         int maxWaitMs = hasRecords ? Math.min(request.maxWaitMs(), MAX_WAIT_WITH_RECORDS_MS) : request.maxWaitMs();
-        return new WaitingShareFetch(context, requests.deliveries(), wanted, partitions)
+        return new WaitingShareFetch(context, requests.deliveries(), wanted, partitions, stored)
                 .start(context.memory().allowedWaitMs(maxWaitMs))
                 .flatMap(outcomes -> delayLastingRefusals(context, request, outcomes));
     }

@@ -34,12 +34,17 @@ final class WaitingShareFetch implements ShareSession.PendingFetch {
     /// batch may exceed it.
     private static final int MAX_VIEW_BYTES = 512 << 10;
 
+    /// Records go back if their response waits longer for its acknowledgements to be stored. Others can have them
+    /// meanwhile, and the client may have given up by the time of the response.
+    private static final long MAX_STORE_WAIT_NS = 1_000 * NS_PER_MS;
+
     /// What the member got from a partition, or an error.
     record Outcome(PartitionId partition, AcquireResult result) {}
 
     private final RequestContext context;
     private final ShareDeliveries deliveries;
     private final AcquireRequest request;
+    private final Promise<?> stored;
 
     /// Whether the records of some partitions are in memory until they are sent.
     private final boolean hasViews;
@@ -57,12 +62,21 @@ final class WaitingShareFetch implements ShareSession.PendingFetch {
     /// The fetch does not wait any more.
     private boolean isLastRound;
 
+    /// The fetch has its outcomes, and gets no more.
+    private boolean isFinished;
+
     private boolean isCancelled;
 
     /// @param request    what the member wants of all partitions together
     /// @param partitions in the order in which the member should get records of them
+    /// @param stored     completes when the acknowledgements in the same request are stored
     WaitingShareFetch(
-            RequestContext context, ShareDeliveries deliveries, AcquireRequest request, List<PartitionId> partitions) {
+            RequestContext context,
+            ShareDeliveries deliveries,
+            AcquireRequest request,
+            List<PartitionId> partitions,
+            Promise<?> stored) {
+        this.stored = stored;
         this.context = context;
         this.deliveries = deliveries;
         var image = context.image();
@@ -85,7 +99,8 @@ final class WaitingShareFetch implements ShareSession.PendingFetch {
         request.session().onFetchStarted(this);
         readNext();
         if (!promise.isDone()) {
-            if (!isLastRound) timeoutTimer = context.shard().loop().schedule(maxWaitMs * NS_PER_MS, this::onTimeout);
+            if (!isLastRound && !isFinished)
+                timeoutTimer = context.shard().loop().schedule(maxWaitMs * NS_PER_MS, this::onTimeout);
             context.connectionState().addCleanup(onClose);
         }
         return promise;
@@ -108,7 +123,7 @@ final class WaitingShareFetch implements ShareSession.PendingFetch {
             isReading = false;
             onRoundDone();
             // when others have been answered
-            if (!promise.isDone()) context.shard().loop().schedule(MEMORY_RETRY_NS, () -> due.forEach(this::readAgain));
+            if (!isFinished) context.shard().loop().schedule(MEMORY_RETRY_NS, () -> due.forEach(this::readAgain));
             return;
         }
         var round = deliveries
@@ -222,7 +237,7 @@ final class WaitingShareFetch implements ShareSession.PendingFetch {
     }
 
     private void readAgain(ShareFetchPartition partition) {
-        if (promise.isDone()) return;
+        if (isFinished) return;
         partition.setDue(true);
         if (!isReading) readNext();
     }
@@ -242,6 +257,17 @@ final class WaitingShareFetch implements ShareSession.PendingFetch {
             var id = new PartitionId(partition.key().topicId(), partition.key().partition());
             outcomes.add(new Outcome(id, result));
         }
+        if (count > 0 && !stored.isDone())
+            timeoutTimer = context.shard().loop().schedule(MAX_STORE_WAIT_NS, this::discard);
+        if (count == 0) complete(outcomes);
+        else stored.thenAccept(_ -> complete(outcomes));
+    }
+
+    private void complete(List<Outcome> outcomes) {
+        if (promise.isDone()) return;
+        if (timeoutTimer != null) timeoutTimer.cancel();
+        context.connectionState().removeCleanup(onClose);
+        request.session().onFetchEnded(this);
         promise.complete(outcomes);
     }
 
@@ -269,14 +295,14 @@ final class WaitingShareFetch implements ShareSession.PendingFetch {
             var member = request.session().member();
             Shards.execute(owner, () -> deliveries.of(owner).takeBack(partition.key(), member, acquired.records()));
         }
-        promise.complete(List.of());
+        complete(List.of());
     }
 
     private void stopWaiting() {
+        if (isFinished) return;
+        isFinished = true;
         if (timeoutTimer != null) timeoutTimer.cancel();
         timeoutTimer = null;
-        context.connectionState().removeCleanup(onClose);
-        request.session().onFetchEnded(this);
         for (var shard : deliveries.shards().all()) {
             var waiting = partitions.stream()
                     .filter(partition -> partition.isWaiting() && partition.owner() == shard)

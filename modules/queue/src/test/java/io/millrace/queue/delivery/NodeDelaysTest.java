@@ -7,13 +7,16 @@ import static io.millrace.queue.delivery.ShareMember.acquired;
 import static io.millrace.queue.delivery.ShareMember.code;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.Promise;
 import io.millrace.wire.LeaseField;
 import io.millrace.wire.LeaseField.Lease;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -56,18 +59,43 @@ class NodeDelaysTest extends DeliveryNodeTest {
     }
 
     @Test
-    void recordsDoNotExpireWhileTheirResponseWaitsForASlowDisk() {
+    void recordsDoNotExpireWhileTheAcknowledgementOfOthersWaitsForASlowDisk() {
+        append(2);
+        a.fetch(0);
+        states.isHolding = true;
+        a.acknowledge(0, 0, ACCEPT);
+        passSeconds(60);
+        endSlowWrites();
+        passSeconds(29);
+        assertEquals(Errors.NONE.code(), code(a.acknowledge(1, 1, ACCEPT)));
+    }
+
+    /// franz-go drops a response that is 5 seconds late, and does not say so.
+    @Test
+    void aResponseThatWaitsForASlowDiskHasNoRecords() {
+        var response = fetchWithSlowAcknowledgement();
+        passSeconds(5);
+        assertFalse(response.isDone());
+        endSlowWrites();
+        assertTrue(response.isDone());
+        assertEquals(List.of(), acquired(response));
+        assertEquals(List.of("0: 1-1 x1"), b.fetch(0));
+    }
+
+    @Test
+    void aClientThatGivesUpOnASlowDiskUsesUpNoDelivery() {
+        fetchWithSlowAcknowledgement();
+        a.disconnect();
+        endSlowWrites();
+        assertEquals(List.of("0: 1-1 x1"), b.fetch(0));
+    }
+
+    private Promise<ShareFetchResponseData> fetchWithSlowAcknowledgement() {
         append(1);
         a.fetch(0);
         append(1);
         states.isHolding = true;
-        var response = a.send(acknowledging(a.request(), 0, 0, ACCEPT));
-        passSeconds(60);
-        assertFalse(response.isDone());
-        endSlowWrites();
-        assertEquals(List.of("0: 1-1 x1"), acquired(response));
-        passSeconds(29);
-        assertEquals(Errors.NONE.code(), code(a.acknowledge(1, 1, ACCEPT)));
+        return a.send(acknowledging(a.request(), 0, 0, ACCEPT));
     }
 
     @Test
