@@ -85,8 +85,9 @@ class JobProgramScenario {
     @Test
     void aJobMayTakeLongerThanItsLock() throws IOException {
         produce("{\"value\": 17} {\"value\": 0}");
-        work("echo $MILLRACE_JOB_OFFSET >> log; sleep $(cat)").exits(ExitCode.OK);
-        assertEquals(List.of("0", "1"), log());
+        work("echo $MILLRACE_JOB_OFFSET $MILLRACE_JOB_DELIVERY >> log; sleep $(cat)")
+                .exits(ExitCode.OK);
+        assertEquals(List.of("0 1", "1 1"), log());
     }
 
     @Test
@@ -104,12 +105,43 @@ class JobProgramScenario {
         assertEquals("accepted 1 job\n", work("true").exits(ExitCode.OK).err());
     }
 
+    /// Kafka's client would fetch a whole batch, and release the rest.
     @Test
-    void aPipeGetsAWarning() {
-        produce("{\"value\": 1}");
-        try (var reader = spawn().awaitSuccess()) {
+    void jobsBeyondTheMaximumKeepAllTheirDeliveries() throws IOException {
+        produce("{\"value\": 1} ".repeat(700));
+        var printed = run("", "consume", queue, "--share-group", queue, "--max=501");
+        assertEquals(501, printed.exits(ExitCode.OK).lines().size());
+        work("echo $MILLRACE_JOB_OFFSET $MILLRACE_JOB_DELIVERY > log", "--max=1")
+                .exits(ExitCode.OK);
+        assertEquals(List.of("501 1"), log());
+    }
+
+    /// Quotas may depend on it.
+    @Test
+    void theWorkerHasTheClientIdOfItsFile() throws IOException {
+        var file = Files.writeString(directory.resolve("client.properties"), "client.id=resizer");
+        try (var _ = spawn("--follow", "--exec=true", "--command-config=" + file)) {
+            Await.until(
+                    "the member",
+                    () -> run("", "group", "describe", queue, "--json").out().contains("resizer"));
+        }
+    }
+
+    @Test
+    void aPipeTakesNothingUnlessAnOptionSaysHowMuch() {
+        produce("{\"value\": 1} {\"value\": 2} {\"value\": 3}");
+        var inGroup = Millrace.spawn(directory, "consume", queue, "--group=readers", "--bootstrap", broker.bootstrap());
+        for (var process : List.of(inGroup, spawn()))
+            try (var refused = process) {
+                assertEquals(ExitCode.USAGE, refused.awaitExit(Await.DEFAULT_TIMEOUT), refused::transcript);
+                assertEquals(List.of(), refused.lines());
+                assertTrue(refused.transcript().contains("millrace consume " + queue), refused::transcript);
+            }
+        try (var reader = spawn("--max=1").awaitSuccess()) {
             assertEquals(List.of("1"), reader.lines());
-            assertTrue(reader.errorLines().getFirst().contains("accepts every record"), reader::transcript);
+        }
+        try (var reader = spawn("--take-all").awaitSuccess()) {
+            assertEquals(List.of("2", "3"), reader.lines());
         }
     }
 

@@ -1,7 +1,6 @@
 package io.millrace.cli.command;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -20,19 +19,6 @@ public final class ClientSettings {
 
     /// The time that a response has after the longest wait that its request allows.
     private static final int RESPONSE_MARGIN_MS = 100;
-
-    /// Kafka's share consumer refuses these. Most of them are settings of the group there.
-    private static final List<String> ONLY_FOR_CONSUMER_GROUPS = List.of(
-            "auto.offset.reset",
-            "enable.auto.commit",
-            "group.instance.id",
-            "group.protocol",
-            "group.remote.assignor",
-            "heartbeat.interval.ms",
-            "interceptor.classes",
-            "isolation.level",
-            "partition.assignment.strategy",
-            "session.timeout.ms");
 
     private ClientSettings() {}
 
@@ -73,11 +59,6 @@ public final class ClientSettings {
     public static void fitToConsumer(Map<String, Object> settings) {
         settings.remove("group.id");
         settings.keySet().removeIf(name -> name.startsWith("share."));
-    }
-
-    /// Leaves the settings that a member of a share group takes.
-    public static void fitToShareConsumer(Map<String, Object> settings) {
-        ONLY_FOR_CONSUMER_GROUPS.forEach(settings::remove);
     }
 
     /// The value of a setting, in which references such as `${env:BROKERS}` are replaced.

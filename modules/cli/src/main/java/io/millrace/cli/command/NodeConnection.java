@@ -41,6 +41,11 @@ final class NodeConnection implements AutoCloseable {
 
     private final Map<Short, Short> maxVersions = new HashMap<>();
     private final InetSocketAddress address;
+
+    /// That of the client file. The work of `consume` in a share group has it, so the same quotas apply as to the
+    /// other reads of `consume`.
+    private final String workerId;
+
     private final Metrics metrics = new Metrics();
     private final Selector selector;
     private int requests;
@@ -52,6 +57,7 @@ final class NodeConnection implements AutoCloseable {
         var logContext = new LogContext();
         var channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, logContext);
         this.address = address;
+        this.workerId = config.getString(AdminClientConfig.CLIENT_ID_CONFIG);
         this.selector = new Selector(
                 maxBytes, NO_IDLE_TIMEOUT, metrics, Time.SYSTEM, CONNECTION, Map.of(), false, channels, logContext);
     }
@@ -93,7 +99,9 @@ final class NodeConnection implements AutoCloseable {
             selector.connect(
                     CONNECTION, address, Selectable.USE_DEFAULT_BUFFER_SIZE, Selectable.USE_DEFAULT_BUFFER_SIZE);
         while (!selector.isChannelReady(CONNECTION)) poll(startNs, Math.min(timeoutMs, CONNECT_TIMEOUT_MS));
-        var header = new RequestHeader(api, version, ClientIdentity.COMMAND_LINE_ID, requests++);
+        boolean isWork =
+                api == ApiKeys.SHARE_FETCH || api == ApiKeys.SHARE_ACKNOWLEDGE || api == ApiKeys.SHARE_GROUP_HEARTBEAT;
+        var header = new RequestHeader(api, version, isWork ? workerId : ClientIdentity.COMMAND_LINE_ID, requests++);
         selector.send(new NetworkSend(CONNECTION, SendBuilder.buildRequestSend(header, request)));
         do poll(startNs, timeoutMs);
         while (selector.completedReceives().isEmpty());

@@ -26,10 +26,11 @@ public final class StandardOutput {
 
     private static final int BUFFER_BYTES = 1 << 16;
 
-    /// `S_IFMT` and `S_IFIFO` in the mode of a file.
+    /// `S_IFMT`, `S_IFIFO` and `S_IFSOCK` in the mode of a file.
     private static final int FILE_TYPE_BITS = 0xf000;
 
     private static final int FIFO = 0x1000;
+    private static final int SOCKET = 0xc000;
 
     private final OutputStream stream;
     private final boolean isPipe;
@@ -55,7 +56,8 @@ public final class StandardOutput {
 
     private static boolean isPipe(Path file) {
         try {
-            return ((Integer) Files.getAttribute(file, "unix:mode") & FILE_TYPE_BITS) == FIFO;
+            int type = (Integer) Files.getAttribute(file, "unix:mode") & FILE_TYPE_BITS;
+            return type == FIFO || type == SOCKET; // ksh and Node.js connect programs with sockets
         } catch (IOException | UnsupportedOperationException _) {
             return false; // the system does not tell
         }

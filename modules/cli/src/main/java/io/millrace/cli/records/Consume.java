@@ -36,7 +36,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -59,7 +58,8 @@ import picocli.CommandLine.Parameters;
                     + " @MILLIS.",
             "Without --from it starts at the earliest record, with --follow at the latest.",
             "With --group it continues from the committed offsets; --from applies only to partitions without one.",
-            "With --share-group it prints what the group delivers, and accepts it, even if a pipe does not use it.",
+            "With --share-group it prints what the group delivers, and accepts it.",
+            "With either group, a pipe needs --max, --exec or --take-all, because its reader may end early.",
             "--exec accepts a job if the command ends with exit code 0, and else releases it for a retry. The command",
             "gets the exact value, or what --json or --format prints, and MILLRACE_JOB_KEY, _HEADERS, _OFFSET and more.",
             "Template: %%t topic, %%p partition, %%o offset, %%k key, %%v value, %%h headers, %%T timestamp in ms,",
@@ -73,9 +73,6 @@ import picocli.CommandLine.Parameters;
 public final class Consume extends CliCommand {
 
     private static final String READ_COMMITTED = "read_committed";
-
-    /// The default of `max.poll.records`.
-    private static final int MAX_RECORDS_PER_POLL = 500;
 
     @Mixin
     private final ConnectionOptions connectionOptions = new ConnectionOptions();
@@ -119,6 +116,11 @@ public final class Consume extends CliCommand {
 
     @Option(names = "--max", paramLabel = "N", description = "Stop after N records.")
     private long max = Long.MAX_VALUE;
+
+    @Option(
+            names = "--take-all",
+            description = "With a group: commit or accept all that is written to a pipe, whether it is read or not.")
+    private boolean takesAll;
 
     @Option(names = "--max-messages", hidden = true, description = "What Kafka's tool calls --max.")
     void maxMessages(@Nullable Long count) {
@@ -180,6 +182,7 @@ public final class Consume extends CliCommand {
                 : PlaceOption.position(from, nowMs);
         var end = until == null ? new TopicPosition.Latest() : PlaceOption.position(until, nowMs);
         validate(begin);
+        refusePipe();
         if (shareGroup != null) return consumeShared(shareGroup, printer);
         var properties = connectionOptions.properties(context());
         ClientSettings.fitToConsumer(properties);
@@ -204,7 +207,6 @@ public final class Consume extends CliCommand {
             if (decoder != null) loop.decodeWith(decoder);
             if (field != null) loop.select(FieldFilter.parse(field).orElseThrow());
             var chosen = selectedPartitions(consumer);
-            if (group != null) warnOfPipe("commits", "to look without committing, leave out --group");
             if (admin != null) {
                 var identity = new TopicIdentity(ClusterAdmin.kafka(admin), topic);
                 loop.restartWhen(identity::hasChanged);
@@ -233,33 +235,20 @@ public final class Consume extends CliCommand {
     /// Reads as a member of a share group. If only some records are wanted, the others stay available to its other
     /// members.
     private int consumeShared(String name, RecordPrinter printer) throws Exception {
-        var properties = connectionOptions.properties(context());
-        ClientSettings.fitToShareConsumer(properties);
-        properties.put("group.id", name);
-        properties.put("share.acknowledgement.mode", "explicit");
-        if (exec != null || max < MAX_RECORDS_PER_POLL) {
-            properties.put("max.poll.records", exec == null ? (int) max : 1);
-            properties.put("share.acquire.mode", "record_limit");
-        }
-        try (var admin = connectionOptions.admin(context())) {
+        try (var admin = connectionOptions.admin(context());
+                var ofSessions = connectionOptions.admin(context());
+                var decoder = createDecoder(printer.format())) {
             var kafka = ClusterAdmin.kafka(admin);
             var partitions = TopicQueries.partitions(TopicQueries.describe(kafka, topic), Set.of());
-            var consumer =
-                    new KafkaShareConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-            var stop = new StopRequest(consumer::wakeup);
+            var earlier = EarlierRecords.of(kafka, name, topic, partitions, this::noteWithCommand);
+            var stop = new StopRequest(() -> {}); // a poll is short
             try (var _ = new InterruptHandler(stop, Duration.ofSeconds(10));
-                    consumer;
-                    var decoder = createDecoder(printer.format())) {
-                var earlier = EarlierRecords.of(kafka, name, topic, partitions, this::noteWithCommand);
-                var member = new ShareMember(consumer, stop);
-                var loop = new ShareConsumeLoop(member, printer, max, decoder, this::note);
-                var worker = exec == null ? null : new JobWorker(member, new JobProgram(exec, printer), this::note);
+                    var membership = ShareMembership.join(kafka, name, topic);
+                    var member = new ShareMember(ClusterAdmin.kafka(ofSessions), membership)) {
+                var loop = new ShareConsumeLoop(member, stop, printer, max, decoder, this::note);
+                var worker = exec == null ? null : new JobWorker(stop, new JobProgram(exec, printer), this::note);
                 if (worker != null) loop.runWith(worker);
-                else
-                    warnOfPipe(
-                            "accepts",
-                            "to accept only finished jobs, use --exec COMMAND; to look without taking, leave out --share-group");
-                if (follow) loop.follow(topic, earlier);
+                if (follow) loop.follow(earlier);
                 else loop.printAll(kafka, name, partitions, connectionOptions.timeout(), earlier);
                 if (worker != null) note(worker.summary());
                 if (stop.isRequested()) return ExitCode.INTERRUPTED;
@@ -271,11 +260,14 @@ public final class Consume extends CliCommand {
     }
 
     /// A write to a pipe succeeds long before its reader has used the bytes, and `head` never uses them.
-    private void warnOfPipe(String verb, String alternatives) {
-        if (!out().isPipe() || max != Long.MAX_VALUE) return;
-        note("warning: this %s every record that it writes to the pipe, even if the reader ends early, as head does"
-                .formatted(verb));
-        note("  to take only some, use --max N; " + alternatives);
+    private void refusePipe() throws CommandException {
+        boolean isMeant = takesAll || max != Long.MAX_VALUE || exec != null;
+        if (isMeant || (group == null && shareGroup == null) || !out().isPipe()) return;
+        throw CommandException.usage(
+                "%s every record that is written to the pipe, even if the reader ends early, as head does"
+                        .formatted(group == null ? "--share-group would accept" : "--group would commit"),
+                "say what you mean with --max N%s or --take-all. To look without taking: millrace consume %s"
+                        .formatted(group == null ? ", --exec COMMAND" : "", shellWord(topic)));
     }
 
     /// Kafka's errors do not say that another option reads with this group.

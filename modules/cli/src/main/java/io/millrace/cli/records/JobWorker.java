@@ -2,12 +2,13 @@ package io.millrace.cli.records;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.records.ShareMember.Delivery;
+import io.millrace.cli.records.ShareSession.Verdict;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /// Runs a [JobProgram] for one job at a time, and renews the job's lock meanwhile. Belongs to one thread.
@@ -25,7 +26,7 @@ final class JobWorker {
     /// Assumed if the broker does not tell: Kafka's shortest lock.
     private static final int DEFAULT_LOCK_MS = 15_000;
 
-    /// A renewal is also the poll that keeps the member in its group.
+    /// A node closes a connection that stays idle, and that would end the session.
     private static final int MAX_RENEWAL_INTERVAL_MS = 60_000;
 
     private static final int NOT_EXECUTABLE = 126;
@@ -33,47 +34,37 @@ final class JobWorker {
     private static final int ENDED_BY_SIGINT = 130;
     private static final int ENDED_BY_SIGPIPE = 141;
 
-    private final ShareMember member;
+    private final StopRequest stopRequest;
     private final JobProgram program;
     private final Consumer<String> notes;
     private long accepted;
     private long failed;
 
-    /// The client may have fetched the next job ahead, and that lock is not renewed.
-    private boolean wasLastJobLong;
-
     /// @param notes receives messages for the user
-    JobWorker(ShareMember member, JobProgram program, Consumer<String> notes) {
-        this.member = member;
+    JobWorker(StopRequest stopRequest, JobProgram program, Consumer<String> notes) {
+        this.stopRequest = stopRequest;
         this.program = program;
         this.notes = notes;
     }
 
-    /// Runs the program and acknowledges the job. Returns false if it has not started the program.
+    /// Runs the program and acknowledges the job.
     ///
-    /// @param job the only record of the last poll that is not acknowledged
+    /// @param job the only record of the delivery that is not acknowledged
     /// @throws CommandException if the program would fail for all other jobs too
-    boolean run(ConsumerRecord<byte[], byte[]> job) throws CommandException, InterruptedException {
-        boolean mayHaveExpired = wasLastJobLong;
-        wasLastJobLong = false;
-        if (mayHaveExpired && !renew(job)) return false;
+    void run(ConsumerRecord<byte[], byte[]> job, Delivery delivery) throws CommandException, InterruptedException {
         var process = start(job);
-        boolean isLocked;
         try {
-            isLocked = await(process, job);
+            await(process, job, delivery);
         } finally {
             if (process.isAlive()) stop(process);
         }
         int exitCode = process.waitFor();
         if (exitCode != 0) notes.accept("%s has failed with exit code %d".formatted(describe(job), exitCode));
-        if (!isLocked)
-            notes.accept("the lock of %s could not be renewed, so it may run again".formatted(describe(job)));
-        boolean isAcknowledged =
-                isLocked && acknowledge(job, exitCode == 0 ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
-        if (exitCode == 0 && isAcknowledged) accepted++;
+        var failure = delivery.acknowledge(List.of(job), exitCode == 0 ? Verdict.ACCEPT : Verdict.RELEASE);
+        failure.ifPresent(reason -> notes.accept("%s may run again: %s".formatted(describe(job), reason)));
+        if (exitCode == 0 && failure.isEmpty()) accepted++;
         else failed++;
         requireWorkingProgram(exitCode);
-        return true;
     }
 
     /// Whether any run has not finished its job.
@@ -91,50 +82,26 @@ final class JobWorker {
         try {
             return program.start(job);
         } catch (IOException e) {
-            acknowledge(job, AcknowledgeType.RELEASE);
             throw CommandException.failed("--exec: " + e.getMessage(), "the jobs stay in the queue", e);
         }
     }
 
-    /// Waits for the end of the program, or for a stop request. Returns whether this member still has the lock.
-    private boolean await(Process process, ConsumerRecord<byte[], byte[]> job) throws InterruptedException {
-        int lockMs = member.consumer().acquisitionLockTimeoutMs().orElse(DEFAULT_LOCK_MS);
+    /// Waits for the end of the program, or for a stop request.
+    private void await(Process process, ConsumerRecord<byte[], byte[]> job, Delivery delivery)
+            throws InterruptedException {
+        int lockMs = delivery.lockMs() > 0 ? delivery.lockMs() : DEFAULT_LOCK_MS;
         long intervalNs =
                 Duration.ofMillis(Math.min(lockMs / 3, MAX_RENEWAL_INTERVAL_MS)).toNanos();
         long renewedNs = System.nanoTime();
-        boolean isLocked = true;
-        while (!process.waitFor(CHECK_INTERVAL) && !member.stopRequest().isRequested()) {
-            if (!isLocked || System.nanoTime() - renewedNs < intervalNs) continue;
+        boolean hasWarned = false;
+        while (!process.waitFor(CHECK_INTERVAL) && !stopRequest.isRequested()) {
+            if (System.nanoTime() - renewedNs < intervalNs) continue;
             renewedNs = System.nanoTime();
-            wasLastJobLong = true;
-            isLocked = renew(job);
+            var failure = delivery.acknowledge(List.of(job), Verdict.RENEW);
+            if (failure.isEmpty() || hasWarned) continue;
+            hasWarned = true;
+            notes.accept("the lock of %s could not be renewed: %s".formatted(describe(job), failure.get()));
         }
-        return isLocked;
-    }
-
-    /// Returns whether this member still has the lock. The job can be acknowledged again only after a poll has
-    /// returned it again, and until then the client returns no other job.
-    private boolean renew(ConsumerRecord<byte[], byte[]> job) {
-        member.consumer().acknowledge(job, AcknowledgeType.RENEW);
-        if (member.commit().isPresent()) return false;
-        long startNs = System.nanoTime();
-        while (System.nanoTime() - startNs < STOP_TIMEOUT.toNanos()) {
-            var records = member.poll();
-            boolean isBack = false;
-            for (var record : records) {
-                if (record.partition() == job.partition() && record.offset() == job.offset()) isBack = true;
-                else member.consumer().acknowledge(record, AcknowledgeType.RELEASE);
-            }
-            if (!records.isEmpty()) return isBack;
-        }
-        return false;
-    }
-
-    private boolean acknowledge(ConsumerRecord<byte[], byte[]> job, AcknowledgeType type) {
-        member.consumer().acknowledge(job, type);
-        var failure = member.commit();
-        failure.ifPresent(e -> notes.accept("%s may run again: %s".formatted(describe(job), e.getMessage())));
-        return failure.isEmpty();
     }
 
     /// The shell gets its signal first, so that it starts no further command when its child has ended.

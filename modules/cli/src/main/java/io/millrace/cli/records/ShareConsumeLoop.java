@@ -1,14 +1,14 @@
 package io.millrace.cli.records;
 
+import io.millrace.cli.records.ShareMember.Delivery;
+import io.millrace.cli.records.ShareSession.Verdict;
 import io.millrace.client.RequestSender;
 import io.millrace.client.group.GroupOffsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,10 @@ final class ShareConsumeLoop {
     /// If a new group has got no record after this time, the user is told how it gets the earlier ones.
     private static final long EXPLANATION_DELAY_NS = Duration.ofSeconds(3).toNanos();
 
-    private final ShareConsumer<byte[], byte[]> consumer;
+    /// The default of Kafka's `max.poll.records`.
+    private static final int RECORDS_PER_FETCH = 500;
+
+    private final StopRequest stopRequest;
     private final RecordPrinter printer;
     private final long maxRecords;
     private final ShareMember member;
@@ -36,15 +39,16 @@ final class ShareConsumeLoop {
 
     private long printed;
 
-    /// @param maxRecords the maximum number of records to print
+    /// @param maxRecords the maximum number of records to print; `Long.MAX_VALUE` for no limit
     /// @param notes      receives messages for the user
     ShareConsumeLoop(
             ShareMember member,
+            StopRequest stopRequest,
             RecordPrinter printer,
             long maxRecords,
             @Nullable RecordDecoding decoder,
             Consumer<String> notes) {
-        this.consumer = member.consumer();
+        this.stopRequest = stopRequest;
         this.printer = printer;
         this.maxRecords = maxRecords;
         this.member = member;
@@ -58,8 +62,7 @@ final class ShareConsumeLoop {
     }
 
     /// Prints until interrupted.
-    void follow(String topic, EarlierRecords earlier) throws Exception {
-        consumer.subscribe(List.of(topic));
+    void follow(EarlierRecords earlier) throws Exception {
         long startNs = System.nanoTime();
         while (shouldContinue()) {
             if (printed == 0 && System.nanoTime() - startNs > EXPLANATION_DELAY_NS) earlier.explain();
@@ -72,8 +75,6 @@ final class ShareConsumeLoop {
     void printAll(
             RequestSender kafka, String group, Set<TopicPartition> partitions, Duration maxIdle, EarlierRecords earlier)
             throws Exception {
-        consumer.subscribe(
-                partitions.stream().map(TopicPartition::topic).distinct().toList());
         long idleSinceNs = System.nanoTime();
         while (shouldContinue()) {
             if (printNext()) {
@@ -99,33 +100,33 @@ final class ShareConsumeLoop {
     }
 
     private boolean shouldContinue() {
-        return printed < maxRecords && !member.stopRequest().isRequested();
+        return printed < maxRecords && !stopRequest.isRequested();
     }
 
     /// Returns whether there was anything.
     private boolean printNext() throws Exception {
-        var records = member.poll();
-        if (records.isEmpty()) return false;
-        if (worker == null) print(records);
-        else runFirst(worker, records);
+        int wanted = worker != null ? 1 : (int) Math.min(maxRecords - printed, RECORDS_PER_FETCH);
+        boolean isExact = worker != null || maxRecords != Long.MAX_VALUE;
+        var delivery = member.poll(wanted, isExact).orElse(null);
+        if (delivery == null) return false;
+        var records = delivery.records();
+        // old releases of Kafka know no exact limit; if the release fails, the locks expire
+        int count = isExact ? Math.min(wanted, records.size()) : records.size();
+        var _ = delivery.acknowledge(records.subList(count, records.size()), Verdict.RELEASE);
+        if (worker == null) print(records.subList(0, count), delivery);
+        else worker.run(decode(records.getFirst()), delivery);
+        printed += count;
         return true;
     }
 
-    private void print(List<ConsumerRecord<byte[], byte[]>> records) {
-        int count = (int) Math.min(records.size(), maxRecords - printed);
-        for (var record : records.subList(0, count)) printer.print(decoder == null ? record : decoder.decode(record));
+    private void print(List<ConsumerRecord<byte[], byte[]>> records, Delivery delivery) throws InterruptedException {
+        for (var record : records) printer.print(decode(record));
         printer.out().flush();
-        printed += count;
-        for (int i = 0; i < records.size(); i++)
-            consumer.acknowledge(records.get(i), i < count ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
-        member.commit()
-                .ifPresent(failure -> notes.accept("some records may be delivered again: " + failure.getMessage()));
+        delivery.acknowledge(records, Verdict.ACCEPT)
+                .ifPresent(reason -> notes.accept("some records may be delivered again: " + reason));
     }
 
-    /// The member asks for one record at a time. If a broker delivers more, their locks would expire.
-    private void runFirst(JobWorker jobs, List<ConsumerRecord<byte[], byte[]>> records) throws Exception {
-        for (var record : records.subList(1, records.size())) consumer.acknowledge(record, AcknowledgeType.RELEASE);
-        var job = records.getFirst();
-        if (jobs.run(decoder == null ? job : decoder.decode(job))) printed++;
+    private ConsumerRecord<byte[], byte[]> decode(ConsumerRecord<byte[], byte[]> record) {
+        return decoder == null ? record : decoder.decode(record);
     }
 }
