@@ -126,9 +126,9 @@ public final class DlqCommandSteps {
         operator.delete(orders);
     }
 
-    /// Sends back all dead letters of a topic, and returns how many they were.
+    /// Sends back all dead letters of a topic for all its readers, and returns how many they were.
     public long redrive(String dead) {
-        return JsonTree.number(operator.json("dlq", "redrive", dead), "redriven");
+        return JsonTree.number(operator.json("dlq", "redrive", dead, "--to", "topic"), "redriven");
     }
 
     /// The output of `millrace dlq`, which must succeed.

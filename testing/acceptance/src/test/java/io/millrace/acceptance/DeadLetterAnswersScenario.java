@@ -29,6 +29,9 @@ import org.junit.jupiter.api.Test;
 @Tag("queues")
 class DeadLetterAnswersScenario {
 
+    /// Of the records that the dead letters are about.
+    private static final long TIMESTAMP_MS = System.currentTimeMillis();
+
     /// What both say about a redrive, with the names of the REST API first.
     private static final Map<String, String> COUNTS = Map.of(
             "redriven", "redriven",
@@ -63,6 +66,7 @@ class DeadLetterAnswersScenario {
                 .add("__dlq.errors.topic", source.getBytes(UTF_8))
                 .add("__dlq.errors.partition", Integer.toString(partition).getBytes(UTF_8))
                 .add("__dlq.errors.offset", Long.toString(offset).getBytes(UTF_8))
+                .add("__dlq.errors.timestamp", Long.toString(TIMESTAMP_MS).getBytes(UTF_8))
                 .add("__dlq.errors.group", "billing".getBytes(UTF_8))
                 .add("__dlq.errors.message", reason.getBytes(UTF_8));
         return record;
@@ -72,7 +76,7 @@ class DeadLetterAnswersScenario {
         var settings = Map.<String, Object>of("bootstrap.servers", broker.bootstrap());
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (var record : List.of(
-                    new ProducerRecord<String, String>(orders, 0, null, "read from the source"),
+                    new ProducerRecord<String, String>(orders, 0, TIMESTAMP_MS, null, "read from the source"),
                     letter(dead, "a", orders, 1, 1, "rejected"),
                     letter(dead, "b", orders, 1, 2, "too late"),
                     letter(dead, "a", orders, 1, 1, "rejected"),

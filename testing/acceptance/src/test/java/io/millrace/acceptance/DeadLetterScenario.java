@@ -95,7 +95,7 @@ class DeadLetterScenario {
                     () -> countDead(broker, dead) >= RECORDS && new TreeSet<>(values(broker, dead)).equals(expected));
 
             var http = HttpApi.of(broker);
-            var some = http.expect(200, "POST", "dlq/" + dead + "/redrive", "{\"max\": 1200}");
+            var some = http.expect(200, "POST", "dlq/" + dead + "/redrive", "{\"to\": \"topic\", \"max\": 1200}");
             assertEquals(1_200, some.at("/redriven").asInt());
             assertEquals(RECORDS - 1_200, new DlqCommandSteps(broker.bootstrap()).redrive(dead));
             var twice = new ArrayList<>(expected);
@@ -152,7 +152,8 @@ class DeadLetterScenario {
                 var first = Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(1));
                 TestTopics.get(admin.deleteRecords(first).all());
             }
-            var sent = HttpApi.of(broker).expect(200, "POST", "dlq/" + dead + "/redrive", "{\"max\": 1}");
+            var sent = HttpApi.of(broker)
+                    .expect(200, "POST", "dlq/" + dead + "/redrive", "{\"to\": \"topic\", \"max\": 1}");
             assertEquals(1, sent.at("/redriven").asInt());
             assertEquals(1, sent.at("/without_content").asInt());
             assertEquals(List.of("r1", "r2", "r1"), values(broker, topic));

@@ -85,15 +85,12 @@ final class RedriveSteps {
         reject(failing, topic, 2, 2);
         assertEquals(
                 "sent 2 records to %s, only for the group that failed".formatted(topic),
-                run("dlq redrive %s --to group".formatted(dead))
-                        .exits(ExitCode.OK)
-                        .out()
-                        .strip());
+                run("dlq redrive " + dead).exits(ExitCode.OK).out().strip());
         broker.kill9();
         broker.restart();
         assertTrue(List.of("a", large).equals(reject(failing, topic, 2, 4)));
-        var sent =
-                HttpApi.of(broker).expect(200, "POST", "dlq/" + dead + "/redrive", "{\"to\": \"group\", \"max\": 1}");
+        var sent = HttpApi.of(broker).expect(200, "POST", "dlq/" + dead + "/redrive", "{\"max\": 1}");
+        assertEquals("group", sent.at("/to").asText());
         assertEquals(1, sent.at("/redriven").asInt());
         assertEquals(List.of("a"), take(failing, topic, 1, AcknowledgeType.ACCEPT));
 
@@ -154,13 +151,13 @@ final class RedriveSteps {
         reject(group, topic, 4, 4);
         run("config set max.message.bytes=5000 --topic " + topic).exits(ExitCode.OK);
 
-        var first = run("dlq redrive " + dead).exits(ExitCode.FAILED);
+        var first = run("dlq redrive --to topic " + dead).exits(ExitCode.FAILED);
         assertEquals("sent 3 records to " + topic, first.out().strip());
         assertTrue(
                 first.err().contains("0:1  partition 0 of " + topic)
                         && first.err().contains("max.message.bytes"),
                 first.err());
-        var second = http.expect(207, "POST", "dlq/" + dead + "/redrive", "{}");
+        var second = http.expect(207, "POST", "dlq/" + dead + "/redrive", "{\"to\": \"topic\"}");
         assertEquals(
                 List.of(0, 1, 1),
                 List.of(
@@ -168,7 +165,7 @@ final class RedriveSteps {
                         second.at("/failed").asInt(),
                         second.at("/failures/0/offset").asInt()));
         run("config set max.message.bytes=50000 --topic " + topic).exits(ExitCode.OK);
-        run("dlq redrive " + dead).exits(ExitCode.OK);
+        run("dlq redrive --to topic " + dead).exits(ExitCode.OK);
         assertEquals(
                 List.of("a", random, repetitive, "b", "a", repetitive, "b", random),
                 values(TestTopics.readAll(broker, topic)));
@@ -214,7 +211,7 @@ final class RedriveSteps {
             produce(topic, "order " + round);
             reject(group, topic, 1, round);
         }
-        var sent = run("dlq redrive " + dead).exits(ExitCode.OK);
+        var sent = run("dlq redrive --to topic " + dead).exits(ExitCode.OK);
         assertTrue(
                 sent.err().contains("1 dead letter left out: topic %s was deleted and created again".formatted(topic)),
                 sent.err());
@@ -222,7 +219,8 @@ final class RedriveSteps {
         assertEquals(
                 "deleted 0 dead letters",
                 run("dlq purge %s --redriven --yes".formatted(dead)).out().strip());
-        run("dlq redrive %s --source %s --trust-headers".formatted(dead, topic)).exits(ExitCode.OK);
+        run("dlq redrive %s --to topic --source %s --trust-headers".formatted(dead, topic))
+                .exits(ExitCode.OK);
 
         run("topic delete %s --yes".formatted(dead)).exits(ExitCode.OK);
         assertEquals(List.of("order 2", "order 1"), reject(group, topic, 2, 2));
@@ -231,7 +229,8 @@ final class RedriveSteps {
                 http.get("dlq/" + dead).at("/dead_letters").findValuesAsText("state"));
 
         run("group delete %s --yes".formatted(group)).exits(ExitCode.OK);
-        var refused = run("dlq redrive %s --to group".formatted(dead)).exits(ExitCode.FAILED);
+        var refused = run("dlq redrive " + dead).exits(ExitCode.FAILED);
+        assertTrue(refused.err().contains("millrace dlq redrive %s --to topic".formatted(dead)), refused.err());
         assertTrue(refused.err().contains("does not exist any more"), refused.err());
     }
 }

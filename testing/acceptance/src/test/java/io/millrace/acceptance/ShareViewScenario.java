@@ -89,7 +89,7 @@ class ShareViewScenario {
         var dead = "dlq." + group;
         Await.until("the dead letter", () -> DeadLetterScenario.countDead(broker, dead) > 0);
         assertEquals(1, TestTopics.readAll(broker, dead).size());
-        Millrace.run(bootstrap, "dlq", "redrive", dead);
+        Millrace.run(bootstrap, "dlq", "redrive", dead, "--to", "topic");
         assertEquals(List.of("from EU"), consume(bootstrap, view, group, 1));
         Millrace.run(bootstrap, "group", "reset-offsets", group, "--to", "earliest", "--execute");
         assertEquals(List.of("from EU", "from EU"), consume(bootstrap, view, group, 2));

@@ -10,6 +10,7 @@ import io.millrace.client.deadletter.RedriveOptions;
 import io.millrace.client.deadletter.RedriveOptions.Destination;
 import io.millrace.json.Json;
 import java.util.TreeMap;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,9 +23,9 @@ import picocli.CommandLine.Parameters;
         description = "Send dead letters back to the share group that failed, or to their topic.",
         footer = {
             "",
-            "With --to group only the share group that could not process a record gets it again. With --to topic all",
-            "groups that read the topic do, also those that have processed it. The dead letters of consumer groups",
-            "(Spring Kafka, Kafka Connect, Kafka Streams) can only go to the topic.",
+            "Only the share group that could not process a record gets it again. With --to topic all groups that",
+            "read the topic do, also those that have processed it. The dead letters of consumer groups (Spring Kafka,",
+            "Kafka Connect, Kafka Streams) can only go to the topic, and --to group leaves them out.",
             "They keep key, value and headers, without those that say where they are from. Each is sent back once,",
             "even if the command is repeated or interrupted: the committed offsets of the group TOPIC.redrive say",
             "which ones were sent, in one transaction with the records. They stay in the dead-letter topic until",
@@ -32,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "If a dead letter has no copy of its record, the record is read from its source, while it is there.",
             "Those of a topic that was deleted and created again stay. With access control, so do those that somebody",
             "may have written who may not write to their source.",
-            "Examples: millrace dlq redrive dlq.billing --to group",
+            "Examples: millrace dlq redrive dlq.billing",
             "          millrace dlq redrive orders.DLT --reason timeout --older-than 10m --dry-run",
             "JSON: {\"topic\",\"to\",\"dryRun\",\"redriven\",\"sources\":{\"TOPIC\":COUNT},\"duplicates\",",
             "  \"withoutSource\",\"withoutContent\",\"unconfirmed\":{\"TOPIC\":COUNT},\"failed\",",
@@ -49,7 +50,8 @@ final class DlqRedrive extends DlqCommand {
             names = "--to",
             paramLabel = "group|topic",
             description =
-                    "Who gets them: only the share group that failed, or all readers of the topic. Default: topic.")
+                    "Who gets them: only the share group that failed, or all readers of the topic. Default: group for"
+                            + " the dead letters of share groups, else topic.")
     private @Nullable String to;
 
     @Mixin
@@ -66,7 +68,7 @@ final class DlqRedrive extends DlqCommand {
     @Option(names = "--dry-run", description = "Only say what would be sent.")
     private boolean isDryRun;
 
-    private Destination destination = Destination.TOPIC;
+    private @Nullable Destination destination;
 
     @Override
     public void validate() throws CommandException {
@@ -83,12 +85,12 @@ final class DlqRedrive extends DlqCommand {
     public int execute() throws Exception {
         var options = new RedriveOptions(filter.selection(), destination, max, trustsHeaders, isDryRun);
         var result = scan(topic).redrive(options);
-        if (json) printJson(result);
+        if (json) printJson(result, result.to(options));
         else printText(result);
         return result.failed() == 0 ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    private void printJson(Redrive.Result result) {
+    private void printJson(Redrive.Result result, Destination readers) {
         var unconfirmed = new TreeMap<String, Long>();
         result.unconfirmed().forEach((source, left) -> unconfirmed.put(source, left.records()));
         var failures = result.failures().stream()
@@ -98,7 +100,7 @@ final class DlqRedrive extends DlqCommand {
                         "source", each.source(),
                         "reason", each.cause().detail()))
                 .toList();
-        var tree = Json.object("topic", topic, "to", destination.toString(), "dryRun", isDryRun);
+        var tree = Json.object("topic", topic, "to", readers.toString(), "dryRun", isDryRun);
         tree.put("redriven", result.redriven());
         tree.put("sources", result.sources());
         tree.put("duplicates", result.duplicates());
@@ -112,17 +114,21 @@ final class DlqRedrive extends DlqCommand {
     }
 
     private void printText(Redrive.Result result) {
-        var verb = isDryRun ? "would send " : "sent ";
-        var readers = destination == Destination.GROUP ? ", only for the group that failed" : "";
         if (result.redriven() == 0 && result.failed() == 0) out().println("nothing to send");
-        result.sources()
-                .forEach((source, count) ->
-                        out().println(verb + CountFormat.format(count, "record") + " to " + source + readers));
-        if (isDryRun && to == null && result.redriven() > 0)
-            note("all groups would get them again; with --to group only the share group that failed does");
+        result.sources().forEach((source, count) -> {
+            long addressed = result.addressed().getOrDefault(source, 0L);
+            printSent(addressed, source + ", only for the group that failed");
+            printSent(count - addressed, source);
+        });
         noteLeftOut(result);
         noteFailures(result);
         if (result.hasMore()) note("there are more than --max " + max);
+    }
+
+    private void printSent(long count, String readers) {
+        if (count > 0)
+            out().println((isDryRun ? "would send " : "sent ") + CountFormat.format(count, "record") + " to "
+                    + readers);
     }
 
     private void noteLeftOut(Redrive.Result result) {
@@ -151,6 +157,10 @@ final class DlqRedrive extends DlqCommand {
             note("  %d:%d  %s"
                     .formatted(each.partition(), each.offset(), each.cause().detail()));
         if (result.failed() > shown.size()) note("  and %d more".formatted(result.failed() - shown.size()));
+        if (destination != Destination.TOPIC
+                && result.failures().stream().anyMatch(each -> each.cause().code() == Errors.INVALID_REQUEST))
+            noteWithCommand(
+                    "for all readers of the topic: millrace dlq redrive %s --to topic".formatted(shellWord(topic)));
         note("fix the cause and repeat the command: what was sent is not sent again");
     }
 }

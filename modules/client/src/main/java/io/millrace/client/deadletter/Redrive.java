@@ -2,12 +2,14 @@ package io.millrace.client.deadletter;
 
 import io.millrace.client.Failure;
 import io.millrace.client.deadletter.DeadLetterStates.State;
+import io.millrace.client.deadletter.RedriveOptions.Destination;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.LogRecord.Header;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,11 @@ public final class Redrive {
                     && origin.partition() < source.partitions()
                     && origin.hasPlace()
                     && !source.hasReplaced(origin);
+        }
+
+        /// Whether the dead letter has the timestamp of its record, by which that is told from a later record.
+        boolean hasTimestamp() {
+            return origin.sourceTimestampMs(letter.record()) >= 0;
         }
     }
 
@@ -56,16 +63,18 @@ public final class Redrive {
     /// What was sent and left out. Dead letters that were sent before, or are not selected, are not counted.
     ///
     /// @param sources        the records that were sent, by topic
+    /// @param addressed      those of them that went only to the share group that failed
     /// @param duplicates     left out, because an earlier dead letter is about the same record
     /// @param withoutSource  left out, because no header names the source, or it does not exist
     /// @param withoutContent left out, because they have no copy of their record, and it cannot be read
-    /// @param unconfirmed    left out, because their headers may be forged or their topic was replaced, by its
-    /// name
+    /// @param unconfirmed    left out, because their headers may be forged, or their topic or their record may
+    ///                       have been replaced, by the name of the topic
     /// @param failed         how many could not be sent
     /// @param failures       the first [#MAX_NAMED_FAILURES] of those
     /// @param hasMore        whether there are more than the user wants
     public record Result(
             Map<String, Long> sources,
+            Map<String, Long> addressed,
             long duplicates,
             long withoutSource,
             long withoutContent,
@@ -73,6 +82,12 @@ public final class Redrive {
             long failed,
             List<Failed> failures,
             boolean hasMore) {
+
+        /// Who has got them: what the user has chosen, and otherwise `GROUP` if any went to a share group alone.
+        public Destination to(RedriveOptions options) {
+            return Objects.requireNonNullElse(
+                    options.to(), addressed.isEmpty() ? Destination.TOPIC : Destination.GROUP);
+        }
 
         /// How many were sent.
         public long redriven() {
@@ -84,6 +99,7 @@ public final class Redrive {
     private final DeadLetterSelection selection;
     private final DeadLetterStates states;
     private final Map<String, Long> sources = new TreeMap<>();
+    private final Map<String, Long> addressed = new TreeMap<>();
     private final Map<String, Unconfirmed> unconfirmed = new TreeMap<>();
 
     private final List<Failed> failures = new ArrayList<>();
@@ -141,9 +157,15 @@ public final class Redrive {
         var reason = source.hasReplaced(candidate.origin())
                 ? "topic %s was deleted and created again since".formatted(name)
                 : source.obstacle();
+        if (reason == null && candidate.isAtSource(source) && !candidate.hasTimestamp())
+            reason = "it has neither a copy nor the timestamp of its record, and after a restore another record of %s"
+                            .formatted(name)
+                    + " may have that offset";
         if (reason == null || !source.exists()) return true;
         unconfirmed.merge(
-                name, new Unconfirmed(1, reason), (before, _) -> new Unconfirmed(before.records() + 1, reason));
+                name,
+                new Unconfirmed(1, reason),
+                (before, next) -> new Unconfirmed(before.records() + 1, next.reason()));
         return false;
     }
 
@@ -175,7 +197,10 @@ public final class Redrive {
     }
 
     /// A record is written, in the transaction that stores the progress next.
-    void onSent(String source, DeadLetterStates.Place place) {
+    ///
+    /// @param isAddressed whether only the share group that failed gets it
+    void onSent(String source, DeadLetterStates.Place place, boolean isAddressed) {
+        if (isAddressed) addressed.merge(source, 1L, Long::sum);
         sources.merge(source, 1L, Long::sum);
         states.setDone(place);
     }
@@ -200,6 +225,7 @@ public final class Redrive {
     Result result() {
         return new Result(
                 new TreeMap<>(sources),
+                new TreeMap<>(addressed),
                 duplicates,
                 withoutSource,
                 withoutContent,

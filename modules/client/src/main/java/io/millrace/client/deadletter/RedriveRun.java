@@ -91,40 +91,46 @@ public final class RedriveRun {
             return;
         }
         if (!options.trustsHeaders() && !redrive.isConfirmed(candidate, source)) return;
-        var obstacle =
-                isForGroup() && source.exists() ? sources.groupObstacle(origin, source) : Optional.<String>empty();
+        boolean isForGroup = isForGroup(origin, source);
+        var obstacle = isForGroup && source.exists() ? sources.groupObstacle(origin, source) : Optional.<String>empty();
         if (obstacle.isPresent()) {
             fail(candidate, new Failure.Refused(Errors.INVALID_REQUEST, obstacle.get()));
             return;
         }
         var record = redrive.complete(candidate, source, candidate.isAtSource(source) ? reader.find(origin) : null);
         if (record == null) return;
-        if (transactions == null) redrive.onSent(origin.topic(), candidate.place());
-        else transactions.add(route(record, origin, source), outgoing(candidate, record));
+        if (transactions == null) redrive.onSent(origin.topic(), candidate.place(), isForGroup);
+        else transactions.add(route(record, origin, source), outgoing(candidate, record, isForGroup));
     }
 
     private void fail(Redrive.Candidate candidate, Failure.Refused cause) {
         redrive.countFailure(candidate.origin().topic(), candidate.place(), cause);
     }
 
-    private boolean isForGroup() {
-        return options.to() == RedriveOptions.Destination.GROUP;
+    /// Programs with a consumer group may write the headers of a share group too. But only nodes add the id of the
+    /// topic, and the cluster knows the groups whose dead letters it has written.
+    private boolean isForGroup(DeadLetterOrigin origin, RedriveSource source) {
+        if (options.to() != null) return options.to() == RedriveOptions.Destination.GROUP;
+        var addressees = source.addressees();
+        return origin.writer() == DeadLetterOrigin.Writer.SHARE_GROUP
+                && (origin.topicId() != null || (addressees != null && addressees.contains(origin.group())));
     }
 
     private RedriveTransactions.Route route(
             Redrive.SourceRecord record, DeadLetterOrigin origin, RedriveSource source) {
         int partition = source.partitionOf(record.key(), record.partition(), origin.offset());
         return new RedriveTransactions.Route(
-                new Target(record.topic(), partition), source.addressees() != null, isForGroup());
+                new Target(record.topic(), partition), source.addressees() != null, isForGroup(origin, source));
     }
 
     /// The record gets a new timestamp, so its time to live begins anew.
-    private RedriveTransactions.Outgoing outgoing(Redrive.Candidate candidate, Redrive.SourceRecord record) {
+    private RedriveTransactions.Outgoing outgoing(
+            Redrive.Candidate candidate, Redrive.SourceRecord record, boolean isForGroup) {
         var content =
                 new LogRecord(-1, System.currentTimeMillis(), record.key(), record.value(), record.headers()).copy();
         return new RedriveTransactions.Outgoing(
                 candidate.place(),
-                isForGroup() ? AddressedRecords.wrap(content, candidate.origin().group()) : content);
+                isForGroup ? AddressedRecords.wrap(content, candidate.origin().group()) : content);
     }
 
     /// Sends the rest.

@@ -163,7 +163,8 @@ final class RedriveTransactions {
         var records = batch.records();
         var refusal = closed.containsKey(target) ? Optional.of(closed.get(target)) : write(batch);
         if (refusal.isEmpty()) {
-            for (var sent : records) redrive.onSent(target.topic(), sent.place());
+            for (var sent : records)
+                redrive.onSent(target.topic(), sent.place(), batch.route().isAddressed());
         } else if (isAboutRecords(refusal.get()) && records.size() > 1) {
             int half = records.size() / 2;
             rest.addFirst(new Batch(batch.route(), records.subList(half, records.size())));

@@ -86,7 +86,7 @@ final class DeadLetterFixture {
             var message = redrive.complete(candidate, exists ? source(2) : RedriveSource.MISSING, null);
             if (message == null) continue;
             sent.add(message);
-            redrive.onSent(message.topic(), candidate.place());
+            redrive.onSent(message.topic(), candidate.place(), false);
         }
         store(states);
         result = redrive.result();

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RedriveRunTest {
@@ -38,7 +39,7 @@ class RedriveRunTest {
         for (var value : values) add(value, "orders", letters.size());
     }
 
-    private RedriveRun start(Destination to, long max) throws Exception {
+    private RedriveRun start(@Nullable Destination to, long max) throws Exception {
         return RedriveRun.start(cluster, TOPIC, new RedriveOptions(ALL, to, max, false, false), _ -> null);
     }
 
@@ -153,6 +154,18 @@ class RedriveRunTest {
         cluster.topicId = new Uuid(2, 2);
         assertThrows(ClientException.class, () -> finish(run));
         assertEquals(List.of(), cluster.transactions);
+    }
+
+    /// The dead letter of a consumer group has no id of its topic.
+    @Test
+    void byDefaultOnlyTheDeadLetterOfAConsumerGroupGoesToAllReaders() throws Exception {
+        add("a");
+        assertEquals(1, finish(start(null, 10)).redriven());
+        var ofNode = new ArrayList<>(letters.removeFirst().headers());
+        ofNode.add(DeadLetterFixture.header("__dlq.errors.topic.id", cluster.topicId.toString()));
+        letters.add(new LogRecord(0, 0, null, bytes("b"), ofNode));
+        assertThrows(ClientException.class, () -> finish(start(null, 10)));
+        assertEquals(List.of(List.of("commit", "a")), cluster.transactions);
     }
 
     @Test

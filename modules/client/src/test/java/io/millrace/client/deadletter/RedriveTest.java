@@ -44,7 +44,7 @@ class RedriveTest {
                 List.of(new SourceRecord("orders", 1, null, bytes("order 77"), List.of(own))),
                 letters.redrive(ALL, 10, 0));
         assertEquals(List.of(), letters.redrive(ALL, 10, 0));
-        assertEquals(new Result(Map.of(), 0, 0, 0, Map.of(), 0, List.of(), false), letters.result());
+        assertEquals(new Result(Map.of(), Map.of(), 0, 0, 0, Map.of(), 0, List.of(), false), letters.result());
     }
 
     @Test
@@ -60,7 +60,7 @@ class RedriveTest {
         assertEquals(List.of("order 1", "a payment"), values(sent));
         assertEquals(-1, sent.getLast().partition(), "the source has fewer partitions now");
         assertEquals(
-                new Result(Map.of("orders", 1L, "payments", 1L), 1, 3, 1, Map.of(), 0, List.of(), false),
+                new Result(Map.of("orders", 1L, "payments", 1L), Map.of(), 1, 3, 1, Map.of(), 0, List.of(), false),
                 letters.result());
         assertEquals(2, letters.result().redriven());
     }
@@ -100,7 +100,8 @@ class RedriveTest {
                 new SourceRecord("orders", 1, null, bytes("order 77"), own),
                 redrive.complete(
                         candidate, DeadLetterFixture.source(2), new LogRecord(77, 0, null, bytes("order 77"), own)));
-        redrive.onSent("orders", candidate.place());
-        assertEquals(new Result(Map.of("orders", 1L), 0, 0, 1, Map.of(), 0, List.of(), false), redrive.result());
+        redrive.onSent("orders", candidate.place(), false);
+        assertEquals(
+                new Result(Map.of("orders", 1L), Map.of(), 0, 0, 1, Map.of(), 0, List.of(), false), redrive.result());
     }
 }

@@ -69,6 +69,18 @@ class ReusedOffsetsTest {
         assertOnlyTheThirdIsADuplicate();
     }
 
+    /// A node does not know the timestamp of a record that it cannot read.
+    @Test
+    void aDeadLetterWithNeitherCopyNorTimestampIsNotConfirmed() {
+        letters.add(null, withTimestamp(-1)).add(null, withTimestamp(5));
+        var states = letters.states();
+        var redrive = new Redrive(TOPIC, ALL, 10, states);
+        var confirmed = new ArrayList<Boolean>();
+        for (var letter : letters.read(states, 0))
+            confirmed.add(redrive.isConfirmed(Objects.requireNonNull(redrive.next(letter)), SOURCE));
+        assertEquals(List.of(false, true), confirmed);
+    }
+
     @Test
     void aNewRecordIsNotSentInPlaceOfALostRecord() {
         letters.add(null, withTimestamp(5));

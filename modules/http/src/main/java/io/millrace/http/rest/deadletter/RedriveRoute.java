@@ -33,7 +33,7 @@ public final class RedriveRoute {
         return RestResponse.json(result.failed() == 0 ? 200 : 207, out -> {
             out.startObject()
                     .field("topic", topic)
-                    .field("to", options.to().toString())
+                    .field("to", result.to(options).toString())
                     .field("dry_run", options.isPreview());
             write(result, out);
             out.field("more", result.hasMore() || !scan.isComplete()).endObject();
@@ -44,7 +44,7 @@ public final class RedriveRoute {
         String reason = null;
         String source = null;
         String group = null;
-        var to = Destination.TOPIC;
+        Destination to = null;
         long beforeMs = Long.MAX_VALUE;
         long max = Long.MAX_VALUE;
         boolean trustsHeaders = false;
