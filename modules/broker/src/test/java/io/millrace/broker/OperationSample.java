@@ -360,6 +360,11 @@ public record OperationSample<Q, A>(
                         new DelayedAnswer.Listed(List.of(), true),
                         List.of(onTopic(Operation.DESCRIBE), onTopic(Operation.READ))),
                 forClients(
+                        DELAYED_QUERY,
+                        delayed(ALL_LOGS, new DelayedQuery.Match(ByteBuffer.wrap(new byte[] {7}), 1)),
+                        new DelayedAnswer.Matched(2),
+                        List.of(onTopic(Operation.WRITE))),
+                forClients(
                         DELAYED_PURGE,
                         delayed(ALL_LOGS, purge),
                         counted,

@@ -1,11 +1,17 @@
 package io.millrace.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.command.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Tests the commands for delayed records against a node.
 public final class DelayCommandSteps {
@@ -26,15 +32,16 @@ public final class DelayCommandSteps {
         assertTrue(operator.run("topic", "cancel-delayed", topic, "--key", "order-7")
                 .exits(ExitCode.OK)
                 .out()
-                .contains("will not be delivered"));
+                .contains("cancelled 1 delayed record"));
+        assertEquals(
+                0L,
+                operator.json("topic", "cancel-delayed", topic, "--key", "order-7")
+                        .get("matched"));
         countListAndPurge(topic);
         cancelDespiteSchemas(topic);
 
         var plain = operator.topic("plain", 1, "--config", "schema.validation=id");
-        assertTrue(operator.run("produce", plain, "unchecked", "--key", "7", "--header", "deliver-cancel=x")
-                .exits(ExitCode.FAILED)
-                .err()
-                .contains("schema id"));
+        assertCancellationIsValidated(plain);
         assertTrue(operator.run("produce", topic, "later", "--at", "1800000000")
                 .exits(ExitCode.USAGE)
                 .err()
@@ -47,6 +54,17 @@ public final class DelayCommandSteps {
         operator.run("produce", plain, "later", "--delay", "1h").exits(ExitCode.FAILED);
         operator.delete(plain);
         failWithoutCreatingATopic();
+    }
+
+    /// Without delays, a cancellation is an ordinary record. Only Kafka's clients send it then.
+    private void assertCancellationIsValidated(String topic) {
+        var strings = new StringSerializer();
+        try (var producer = new KafkaProducer<>(Map.of("bootstrap.servers", operator.bootstrap()), strings, strings)) {
+            var record = new ProducerRecord<>(topic, "7", "unchecked");
+            record.headers().add("deliver-cancel", new byte[0]);
+            var refusal = assertThrows(ExecutionException.class, producer.send(record)::get);
+            assertTrue(refusal.toString().contains("schema id"), refusal::toString);
+        }
     }
 
     private void failWithoutCreatingATopic() {

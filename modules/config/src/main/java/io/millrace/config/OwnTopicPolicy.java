@@ -42,6 +42,11 @@ public sealed class OwnTopicPolicy permits TopicPolicy {
         return allowsDelays() ? value(TopicSettings.DELIVERY_DELAY_MS).toMillis() : 0;
     }
 
+    /// Whether records can expire for share groups.
+    public final boolean hasTimeToLive() {
+        return !value(TopicSettings.DELIVERY_TTL).isNegative();
+    }
+
     /// The groups whose consumption deletes records, or [TopicSettings#ALL_CONSUMERS]; empty for none.
     public final List<String> consumers() {
         return items(TopicSettings.RETENTION_CONSUMERS);

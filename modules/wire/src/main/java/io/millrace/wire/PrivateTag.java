@@ -60,6 +60,8 @@ public enum PrivateTag {
     SPLITS(20_140),
     /// Asks for this mark on the topics that get their records from another cluster.
     COPIED_TOPIC(20_083),
+    /// Asks for this field in each topic: one byte, see `HonouredHeaders`. A user who may only write gets it too.
+    HONOURED_HEADERS(20_084),
 
     // DeleteTopics
     /// Asks for this field in each topic whose last backup is incomplete. It has the reason, as text.

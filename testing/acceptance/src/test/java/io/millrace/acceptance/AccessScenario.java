@@ -140,9 +140,13 @@ class AccessScenario {
             assertTrue(refused.err().contains("acl allow billing write topic reminders"), refused.err());
         }
         millrace(open, 0, "acl", "allow", "billing", "write", "topic", "reminders");
+        CliRun.of(delay).exits(ExitCode.OK);
+        var cancelled = CliRun.of(cancel).exits(ExitCode.OK);
+        assertTrue(cancelled.out().contains("cancelled 1 delayed record"), cancelled.out());
+        millrace(open, 0, "topic", "alter", "reminders", "--config", "delivery.delay=off");
         for (var command : List.of(delay, cancel)) {
-            var warned = CliRun.of(command).exits(ExitCode.OK);
-            assertTrue(warned.err().contains("may not read the settings of topic reminders"), warned.err());
+            var refused = CliRun.of(command).exits(ExitCode.FAILED);
+            assertTrue(refused.err().contains("does not delay records"), refused.err());
         }
         CliRun.of("topic", "delayed", "count", "reminders", "--command-config", login)
                 .exits(ExitCode.OK);

@@ -13,6 +13,7 @@ final class AuditedRoutes {
     private static final Set<String> WITHOUT_LINE = Set.of(
             // the work of applications
             "POST /api/v1/topics/{topic}/messages",
+            "POST /api/v1/topics/{topic}/delayed/cancel",
             "POST /api/v1/consumer-groups/{group}/offsets",
             "POST /api/v1/consumer-groups/{group}/transactions",
             "DELETE /api/v1/consumer-groups/{group}/membership",

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
@@ -102,8 +103,24 @@ class DelayedRecordsScenario {
                 assertTrue(apartMs > 1_000 && apartMs < 3_000, apartMs + " ms");
             }
             new DelayCommandSteps(broker.bootstrap()).run(topic);
+            cancel(HttpApi.of(broker), "topics/" + topic);
             countListAndPurge(HttpApi.of(broker), "topics/" + topic);
         }
+    }
+
+    private static void cancel(HttpApi http, String topic) {
+        var message = "{\"key\": \"k\", \"value\": 1, \"partition\": %d, \"headers\": {\"deliver-after\": \"1h\"}}";
+        for (int partition : List.of(0, 0, 1))
+            http.expect(201, "POST", topic + "/messages", message.formatted(partition));
+        var path = topic + "/delayed/cancel";
+        assertEquals(
+                List.of(0, 1, 2, 0),
+                Stream.of("\"other\"", "\"k\", \"partition\": 1", "\"k\"", "\"k\"")
+                        .map(key -> http.expect(200, "POST", path, "{\"key\": %s}".formatted(key)))
+                        .map(result -> result.get("matched").asInt(-1))
+                        .toList());
+        http.expect(400, "POST", path, "{}");
+        http.expect(404, "POST", "topics/missing/delayed/cancel", "{\"key\": \"k\"}");
     }
 
     private static void countListAndPurge(HttpApi http, String topic) {

@@ -21,7 +21,8 @@ record QueuePageSteps(Browser browser, BrokerProcess broker) {
         var value = new ObjectMapper().valueToTree(ConsoleScenario.MARKUP).toString();
         api.expect(201, "POST", "topics/" + queue + "/messages", """
                 {"key": %s, "value": %s}
-                {"value": [%s], "headers": {"deliver-after": "1h"}}""".formatted(value, value, value));
+                {"value": [%s], "headers": {"deliver-after": "1h"}}
+                {"keyBase64": "/w==", "value": 3, "headers": {"deliver-after": "2h"}}""".formatted(value, value, value));
         var deadLetters = "topics/dlq." + queue;
         api.expect(200, "PATCH", deadLetters, "{\"config\": {\"errors.deadletterqueue.group.enable\": false}}");
         QueueCommandsScenario.work(api, queue, "reject");
@@ -31,6 +32,10 @@ record QueuePageSteps(Browser browser, BrokerProcess broker) {
         browser.awaitText(".stall", "Correct or delete the dead-letter topic");
         api.expect(200, "PATCH", deadLetters, "{\"config\": {\"errors.deadletterqueue.group.enable\": true}}");
         browser.awaitText("td[data-name=Value] .json-string", value);
+        browser.clickText("Cancel by key");
+        browser.clickText("Cancel them");
+        browser.awaitText("body", "Cancelled 1 delayed message");
+        browser.awaitText("[data-state=delayed] dd", "1");
         browser.clickText("Purge delayed messages");
         browser.clickText("Purge");
         browser.awaitText("[data-state=delayed] dd", "0");

@@ -1,5 +1,6 @@
 package io.millrace.acceptance;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -21,7 +22,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +93,18 @@ class QueueSafetyScenario {
                 201,
                 "topics/" + topic + "/messages",
                 "{'key': 'k', 'value': '%s', 'headers': {%s}}".formatted(value, headers));
+    }
+
+    /// Only Kafka's clients can write headers that have no effect.
+    private static void writeWithKafka(String topic, String value, String... headers) {
+        var strings = new StringSerializer();
+        try (var producer = new KafkaProducer<>(Map.of("bootstrap.servers", OPEN), strings, strings)) {
+            var record = new ProducerRecord<>(topic, "k", value);
+            for (var header : headers)
+                record.headers().add(header.split("=", 2)[0], Utils.utf8(header.split("=", 2)[1]));
+            var sent = producer.send(record);
+            assertDoesNotThrow(() -> sent.get());
+        }
     }
 
     /// Accepts the next job, and returns its value.
@@ -217,9 +234,9 @@ class QueueSafetyScenario {
     @ValueSource(booleans = {false, true})
     void aProducerMayStartFirst(boolean isWorkerSecond) {
         var queue = "early-" + isWorkerSecond;
-        write(queue, "much later", "'deliver-after': '2h'");
+        writeWithKafka(queue, "much later", "deliver-after=2h");
         write(queue, "now", "");
-        write(queue, "soon", "'deliver-after': '3s'");
+        writeWithKafka(queue, "soon", "deliver-after=3s");
         if (isWorkerSecond) assertEquals("now", work(queue));
         post(root, 201, "queues", "{'name': '%s', 'retries': 2, 'num_partitions': 2}".formatted(queue));
         if (!isWorkerSecond) assertEquals("now", work(queue));
@@ -390,7 +407,7 @@ class QueueSafetyScenario {
     void headersWithoutEffectAreNamedAlsoAfterTheirJobsAreDone() {
         run("topic create plain");
         run("queue create plain --topic plain");
-        write("plain", "a", "'priority': '1', 'expire-after': '1h', 'deliver-after': '2h'");
+        writeWithKafka("plain", "a", "priority=1", "expire-after=1h", "deliver-after=2h");
         work("plain");
         Await.until(
                 "three headers",
@@ -398,11 +415,45 @@ class QueueSafetyScenario {
         assertTrue(root.get("consumer-groups/plain/why").toString().contains("ignored_header"));
 
         run("queue create typos --priority --ttl 1d");
-        write("typos", "a", "'priority': 'high', 'expire-after': 'soon'");
+        writeWithKafka("typos", "a", "priority=high", "expire-after=soon");
         assertEquals(
                 List.of("invalid_priority", "invalid_ttl"),
                 root.get("queues/typos").get("ignored_headers").findValuesAsText("reason"));
         assertTrue(run("queue describe typos").contains("no whole number"));
+    }
+
+    @Test
+    void ourOwnClientsRefuseHeadersThatWouldBeIgnored() {
+        run("topic create acme.now");
+        run("queue create acme.urgent --priority --ttl 1d");
+        var transaction = "{'messages': [{'topic': 'acme.now', 'value': 1, 'headers': {'deliver-after': '1h'}}],"
+                + " 'offsets': {'topic': 'acme.now', 'partitions': [{'partition': 0, 'offset': 0}]}}";
+        post(acme, 409, "consumer-groups/acme.g/transactions", transaction);
+        for (var topic : List.of("acme.now", "acme.missing")) {
+            assertRefused(409, topic, "deliver-after", "1h", "does not delay");
+            assertRefused(409, topic, "deliver-cancel", "x", "does not delay");
+        }
+        assertRefused(400, "acme.urgent", "priority", "high", "whole number");
+        assertRefused(400, "acme.urgent", "expire-after", "soon", "not a duration");
+        root.expect(404, "GET", "topics/acme.missing", "");
+        for (var topic : List.of("acme.now", "acme.urgent"))
+            assertEquals("0 records", run("topic count " + topic).strip());
+
+        write("acme.now", "a copy", "'deliver-at': '2020-01-01T00:00:00Z', 'priority': 'high'");
+        post(acme, 409, "topics/acme.now/delayed/cancel", "{'key': 'k'}");
+        post(beta, 403, "topics/acme.urgent/delayed/cancel", "{'key': 'k'}");
+    }
+
+    /// A user without rights learns nothing about the topic.
+    private static void assertRefused(int status, String topic, String header, String value, String reason) {
+        var path = "topics/%s/messages".formatted(topic);
+        var body = "{'value': 1} {'key': 'k', 'value': 2, 'headers': {'%s': '%s'}}".formatted(header, value);
+        var problem = post(acme, status, path, body).toString();
+        assertTrue(problem.contains("message 2") && problem.contains(reason), problem);
+        post(beta, 403, path, body);
+        var refused = CliRun.at(OPEN, new byte[0], "produce", topic, "2", "--key=k", "--header", header + "=" + value)
+                .exits(status == 400 ? ExitCode.USAGE : ExitCode.FAILED);
+        assertTrue(refused.err().contains(reason), refused.err());
     }
 
     @Test

@@ -181,7 +181,17 @@ class SchemaCommandsScenario {
         assertTrue(run(broker, 0, "topic", "delayed", "count", topic, "--json")
                 .out()
                 .contains("\"records\":1,"));
-        run(broker, 0, "topic", "cancel-delayed", topic, "--key", "\"c\"", "--key-schema", topic);
+        assertTrue(run(broker, 0, "topic", "cancel-delayed", topic, "--key", "\"c\"", "--key-schema", topic)
+                .out()
+                .contains("cancelled 1 delayed record"));
+        run(broker, 0, "produce", topic, "later", "--key", "\"c\"", "--key-schema", topic, "--delay", "1h");
+        var cancel = "topics/%s/delayed/cancel?key_schema=%1$s".formatted(topic);
+        assertEquals(
+                1,
+                HttpApi.of(broker)
+                        .expect(200, "POST", cancel, "{\"key\": \"c\"}")
+                        .get("matched")
+                        .asInt());
         assertTrue(run(broker, 0, "topic", "delayed", "count", topic, "--json")
                 .out()
                 .contains("\"records\":0,"));

@@ -80,8 +80,12 @@ public final class OperationChecks {
     /// The carrier has required permission to describe the topic. A list shows records, so it needs permission to
     /// read.
     public static Decision delayedQuery(RequestContext context, DelayedRecordsOperation.Question question) {
-        boolean isAllowed = !(question.query() instanceof DelayedQuery.Page)
-                || context.access().allowsForTopic(Operation.READ, question.topic());
+        boolean isAllowed = switch (question.query()) {
+            case DelayedQuery.Page _ -> context.access().allowsForTopic(Operation.READ, question.topic());
+            // whoever may cancel the records of a key may know their number
+            case DelayedQuery.Match _ -> context.access().allowsForTopic(Operation.WRITE, question.topic());
+            case DelayedQuery.Count _, DelayedQuery.Purge _ -> true;
+        };
         var code = Errors.TOPIC_AUTHORIZATION_FAILED;
         return Decision.refusedUnless(isAllowed, code, code.message());
     }

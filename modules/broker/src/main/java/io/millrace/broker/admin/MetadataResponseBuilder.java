@@ -162,6 +162,9 @@ final class MetadataResponseBuilder {
         var response = withPartitions(topic, partitions);
         if (PrivateTag.COPIED_TOPIC.isIn(request) && context.image().isCopy(topic.id()))
             PrivateTag.COPIED_TOPIC.add(response);
+        if (PrivateTag.HONOURED_HEADERS.isIn(request))
+            PrivateTag.HONOURED_HEADERS.add(
+                    new byte[] {context.image().honouredHeaders(topic.name()).toBits()}, response);
         return PrivateTag.SPLITS.isIn(request) ? splitsOf(topic).addTo(response) : response;
     }
 

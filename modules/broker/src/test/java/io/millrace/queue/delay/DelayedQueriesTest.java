@@ -9,6 +9,7 @@ import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.delay.DelayedAnswer.Counted;
 import io.millrace.model.delay.DelayedAnswer.Failed;
 import io.millrace.model.delay.DelayedAnswer.Listed;
+import io.millrace.model.delay.DelayedAnswer.Matched;
 import io.millrace.model.delay.DelayedPosition;
 import io.millrace.model.delay.DelayedQuery;
 import io.millrace.model.record.BatchBuilder;
@@ -62,6 +63,19 @@ class DelayedQueriesTest extends DelayNodeTest {
         assertEquals(List.of("1"), list("orders", 10));
         restart();
         assertEquals(new Counted(1, nowMs + 3 * 3_600_000), count());
+    }
+
+    @Test
+    void aMatchCountsTheRecordsOfItsKeyThatStillWait() {
+        var match = new DelayedQuery.Match(bytes("a"), DelayedQuery.Match.ALL_PARTITIONS);
+        append(0, record("a=1", "deliver-after", "1s"), record("b=2", "deliver-after", "1h"));
+        for (int i = 0; i < 40; i++) append(2 + i, record("a=" + " ".repeat(60_000), "deliver-after", "1h"));
+        assertEquals(new Matched(41), ask(match));
+        fixture.advanceTime(1_000);
+        assertEquals(new Matched(40), ask(match));
+        append(42, record("a=", "deliver-cancel", ""), record("a=3", "deliver-after", "1h"));
+        restart();
+        assertEquals(new Matched(1), ask(match));
     }
 
     @Test

@@ -1,29 +1,21 @@
 package io.millrace.cli.records;
 
-import static io.millrace.model.NameText.shellWord;
-
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
-import io.millrace.client.ClientException;
-import io.millrace.client.RequestSender;
-import io.millrace.client.config.Setting;
-import io.millrace.config.TopicSettings;
 import io.millrace.model.TimeText;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The options of `produce` for records that are delivered later.
-public final class DelayOptions {
+final class DelayOptions {
 
     private static final Pattern ISO_TIME = Pattern.compile("(?i)[\\d-]+T[\\d:.]+(Z|[+-]\\d\\d(:\\d\\d)?)");
 
@@ -66,26 +58,5 @@ public final class DelayOptions {
         } catch (IllegalArgumentException e) {
             throw CommandException.usage("--delay: " + e.getMessage());
         }
-    }
-
-    /// Fails if the topic would deliver the records at once.
-    ///
-    /// @param note gets a warning if the user may only write to the topic, and not read its settings
-    public static void requireDelays(RequestSender kafka, String topic, Consumer<String> note) throws Exception {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        List<Setting> settings;
-        try {
-            settings = Setting.require(kafka, resource);
-        } catch (ClientException e) {
-            if (!e.isMissingRight()) throw e;
-            note.accept("you may not read the settings of topic %s: if it has %s=off, consumers get this at once"
-                    .formatted(topic, TopicSettings.DELIVERY_DELAY.name()));
-            return;
-        }
-        if (Setting.policy(settings).allowsDelays()) return;
-        throw CommandException.failed(
-                "topic " + topic + " does not delay records",
-                "millrace topic alter " + shellWord(topic) + " --config " + TopicSettings.DELIVERY_DELAY.name()
-                        + "=on");
     }
 }

@@ -195,9 +195,10 @@ public final class Produce extends CliCommand {
             var sender = new RecordSender(producer, new RecordRateLimiter(rate), keepGoing, this::printSent);
             // Longer than the delivery timeout, so that the producer reports why a record has failed.
             var timeout = deliveryTimeout.plus(GRACE_PERIOD);
-            try (var _ = new InterruptHandler(() -> interrupt(sender), Duration.ZERO)) {
+            try (var _ = new InterruptHandler(() -> interrupt(sender), Duration.ZERO);
+                    var check = new DeliveryHeaderCheck(() -> connectionOptions.admin(context()))) {
                 var partitioner = new DeclaredPartitioner(producer, () -> connectionOptions.admin(context()));
-                return sendAll(sender, input, parser, partitioner, timeout);
+                return sendAll(sender, input, parser, partitioner, check, timeout);
             }
         }
     }
@@ -215,7 +216,11 @@ public final class Produce extends CliCommand {
                 || keySchema != null
                 || isTextFile;
         var wanted = first == null ? partition : first.partition();
-        boolean needsCheck = (isStandardInput && isParsed) || delays.isSet() || (wanted != null && wanted != 0);
+        boolean mayDelay = delays.isSet()
+                || (first == null
+                        ? headers.stream().anyMatch(header -> header.startsWith("deliver-"))
+                        : DeliveryHeaderCheck.needsDelays(first));
+        boolean needsCheck = (isStandardInput && isParsed) || mayDelay || (wanted != null && wanted != 0);
         try (var admin = connectionOptions.admin(context())) {
             var kafka = ClusterAdmin.kafka(admin);
             var lookup = needsCheck ? kafka : new LimitedSender(kafka, LOOKUP_TIMEOUT);
@@ -235,13 +240,14 @@ public final class Produce extends CliCommand {
         if (planned != null && delays.isSet()) planned.requireDelays();
         if (planned != null && partition != null) planned.requirePartition(partition, ExitCode.NOT_FOUND);
         var first = input.peek();
+        if (planned != null && first != null && DeliveryHeaderCheck.needsDelays(first)) planned.requireDelays();
         if (planned != null && first != null && first.partition() != null && !keepGoing)
             planned.requirePartition(first.partition(), ExitCode.FAILED);
     }
 
     private void requireDelays() throws Exception {
         try (var admin = connectionOptions.admin(context())) {
-            DelayOptions.requireDelays(ClusterAdmin.kafka(admin), topic, this::note);
+            DeliveryHeaderCheck.requireDelays(ClusterAdmin.kafka(admin), topic);
         }
     }
 
@@ -266,6 +272,7 @@ public final class Produce extends CliCommand {
             RecordSource input,
             RecordParser parser,
             DeclaredPartitioner partitioner,
+            DeliveryHeaderCheck check,
             Duration timeout)
             throws Exception {
         CommandException inputError = null;
@@ -278,6 +285,7 @@ public final class Produce extends CliCommand {
                     continue;
                 }
                 if (record == null) break;
+                check.require(record);
                 sender.send(partitioner.place(record));
             }
         } catch (CommandException e) {

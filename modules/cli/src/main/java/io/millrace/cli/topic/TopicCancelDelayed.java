@@ -5,15 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ClientSettings;
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.MissingRights;
 import io.millrace.cli.query.TopicQueries;
-import io.millrace.cli.records.DelayOptions;
+import io.millrace.cli.records.DeliveryHeaderCheck;
 import io.millrace.cli.schema.RegistryOptions;
 import io.millrace.cli.schema.SchemaEncoder;
+import io.millrace.client.topic.DelayedRecordQueries;
 import io.millrace.json.Json;
 import io.millrace.model.access.Operation;
 import io.millrace.model.record.DueTime;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
@@ -39,7 +42,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Clients do the same with a record that has this key and the header deliver-cancel.",
             "Example: millrace topic cancel-delayed reminders --key order-7",
-            "JSON: {\"name\",\"key\",\"partitions\"}"
+            "JSON: {\"name\",\"key\",\"partitions\",\"matched\"}; matched is null if they cannot be counted."
         })
 final class TopicCancelDelayed extends AdminCommand {
 
@@ -73,8 +76,9 @@ final class TopicCancelDelayed extends AdminCommand {
     @Override
     public int execute() throws Exception {
         var chosen = TopicQueries.partitions(TopicQueries.describe(kafka(), name), partitions);
-        DelayOptions.requireDelays(kafka(), name, this::note);
+        DeliveryHeaderCheck.requireDelays(kafka(), name);
         var bytes = keySchema == null ? keyBytes() : encodeKey(keySchema);
+        var matched = DelayedRecordQueries.of(kafka()).match(name, ByteBuffer.wrap(bytes), partitions);
         var properties = connectionOptions.properties(context());
         ClientSettings.fitToProducer(properties, connectionOptions.timeout());
         try (var producer = new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer())) {
@@ -87,13 +91,26 @@ final class TopicCancelDelayed extends AdminCommand {
             }
             for (var result : results) await(result);
         }
-        if (json) print(Json.object("name", name, "key", key, "partitions", numbers(chosen)));
+        if (json)
+            print(Json.object(
+                    "name", name, "key", key, "partitions", numbers(chosen), "matched", matched.orElse(null)));
         else
-            out().println("records of %s with the key %s that are not due yet will not be delivered"
-                    .formatted(name, key));
-        if (!isHex && keySchema == null)
-            note("this matches only keys in plain text: for a key with a schema, use --key-schema or --hex");
+            out().println(matched.map(this::describe)
+                    .orElse("cancelled the delayed records of %s with the key %s, which could not be counted"
+                            .formatted(name, key)));
+        if (matched.orElse(0L) == 0 && !isHex)
+            note(
+                    keySchema == null
+                            ? "this matches only keys in plain text: for a key with a schema, use --key-schema or --hex"
+                            : "this matches only keys with the latest version of the schema: for an earlier version, use --hex");
         return ExitCode.OK;
+    }
+
+    private String describe(long matched) {
+        return matched == 0
+                ? "no delayed record of %s has the key %s".formatted(name, key)
+                : "cancelled %s of %s with the key %s"
+                        .formatted(CountFormat.format(matched, "delayed record"), name, key);
     }
 
     private byte[] encodeKey(String subject) throws Exception {

@@ -1,12 +1,15 @@
 package io.millrace.client.produce;
 
 import io.millrace.model.record.DueTime;
+import io.millrace.model.record.HonouredHeaders;
+import io.millrace.model.record.LogRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// A message to write.
@@ -28,6 +31,15 @@ public record NewMessage(
     public static List<NewMessage> cancellingByKey(List<NewMessage> messages) {
         if (messages.stream().anyMatch(message -> message.partition() != null)) return messages;
         return messages.stream().map(NewMessage::withScope).toList();
+    }
+
+    /// The message as far as [HonouredHeaders] looks at it; null if it has none of those headers.
+    public @Nullable LogRecord withDeliveryHeaders() {
+        if (headers.stream().noneMatch(header -> HonouredHeaders.isChecked(header.key()))) return null;
+        var all = headers.stream()
+                .map(header -> new LogRecord.Header(header.key(), Utils.wrapNullable(header.value())))
+                .toList();
+        return new LogRecord(-1, -1, key, null, all);
     }
 
     private NewMessage withScope() {

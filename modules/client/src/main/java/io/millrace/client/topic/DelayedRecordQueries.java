@@ -3,6 +3,7 @@ package io.millrace.client.topic;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
+import io.millrace.client.LimitedSender;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Subject;
 import io.millrace.client.config.Setting;
@@ -12,11 +13,14 @@ import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.delay.DelayedAnswer.Counted;
 import io.millrace.model.delay.DelayedAnswer.Listed;
 import io.millrace.model.delay.DelayedQuery;
+import io.millrace.model.delay.DelayedQuery.Match;
 import io.millrace.wire.operation.DelayedRecordsOperation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -32,6 +36,9 @@ public final class DelayedRecordQueries {
 
     /// For so long a query is repeated while leaders change.
     private static final Duration RETRY_TIME = Duration.ofSeconds(10);
+
+    /// A cancellation waits for its count no longer, since its records may become due meanwhile.
+    private static final Duration MATCH_TIME = Duration.ofSeconds(10);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
@@ -58,6 +65,23 @@ public final class DelayedRecordQueries {
     /// The records that are due first, after those of earlier pages.
     public Listed list(String topic, Uuid topicId, DelayedQuery.Page page) throws IOException, InterruptedException {
         return (Listed) ask(topic, topicId, page, Operation.READ);
+    }
+
+    /// How many records a cancellation of a key would match now; the client needs permission to write. Empty if
+    /// they cannot be counted, which must not stop the cancellation.
+    ///
+    /// @param partitions empty for all
+    public Optional<Long> match(String topic, ByteBuffer key, Set<Integer> partitions) throws InterruptedException {
+        if (key.remaining() > Match.MAX_KEY_BYTES) return Optional.empty();
+        var limited = of(new LimitedSender(kafka, MATCH_TIME));
+        long total = 0;
+        for (int partition : partitions.isEmpty() ? Set.of(Match.ALL_PARTITIONS) : partitions) {
+            var answer = LimitedSender.ifAnswered(
+                    () -> limited.ask(topic, Uuid.ZERO_UUID, new Match(key, partition), Operation.WRITE));
+            if (!(answer.orElse(null) instanceof DelayedAnswer.Matched(long records))) return Optional.empty();
+            total += records;
+        }
+        return Optional.of(total);
     }
 
     /// Drops all records that wait, and returns their number. It is too low if the request had to be repeated.

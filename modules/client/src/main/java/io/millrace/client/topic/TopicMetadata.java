@@ -8,6 +8,7 @@ import io.millrace.client.Subject;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.record.HonouredHeaders;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.ReplicaCounts;
 import io.millrace.wire.TopicOverviewField;
@@ -67,6 +68,16 @@ public final class TopicMetadata {
     static boolean isCopy(RequestSender kafka, String topic) throws IOException, InterruptedException {
         return among(kafka, List.of(topic), PrivateTag.COPIED_TOPIC.add(new MetadataRequestData())).stream()
                 .anyMatch(PrivateTag.COPIED_TOPIC::isIn);
+    }
+
+    /// The delivery headers that have an effect in a topic. Empty if the topic is missing or hidden, or if the
+    /// node is too old to tell.
+    public static Optional<HonouredHeaders> honouredHeaders(RequestSender kafka, String topic)
+            throws IOException, InterruptedException {
+        return among(kafka, List.of(topic), PrivateTag.HONOURED_HEADERS.add(new MetadataRequestData())).stream()
+                .flatMap(found -> PrivateTag.HONOURED_HEADERS.find(found, 1).stream())
+                .map(field -> HonouredHeaders.ofBits(field.get()))
+                .findFirst();
     }
 
     private static List<MetadataResponseTopic> among(

@@ -394,12 +394,21 @@ public final class DelaySchedule {
 
     /// Begins to count the records of a topic that wait.
     public WaitingScan count(Uuid topicId) {
-        return new WaitingScan(chunks, waiting, targets.ofTopic(topicId), null);
+        return new WaitingScan(chunks, waiting, targets.ofTopic(topicId), null, null);
     }
 
     /// Begins to list them.
     public WaitingScan list(Uuid topicId, DelayedQuery.Page page) {
-        return new WaitingScan(chunks, waiting, targets.ofTopic(topicId), new PageCollector(page));
+        return new WaitingScan(chunks, waiting, targets.ofTopic(topicId), new PageCollector(page), null);
+    }
+
+    /// Begins to count those with a key.
+    public WaitingScan match(Uuid topicId, DelayedQuery.Match match) {
+        var chosen = targets.ofTopic(topicId).stream()
+                .filter(target -> match.partition() == DelayedQuery.Match.ALL_PARTITIONS
+                        || match.partition() == target.id.index())
+                .toList();
+        return new WaitingScan(chunks, waiting, chosen, null, match.key());
     }
 
     /// How many records wait.

@@ -6,20 +6,23 @@ import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.delay.DelayedRecord;
 import io.millrace.model.delay.PageCollector;
 import io.millrace.model.record.LogRecord;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Counts or lists the records of one topic that wait in a log. The caller reads the parts that [#next] names,
 /// while the schedule goes on.
 ///
 /// Parts are read in the order of their first due times, and only if they can change the result. A count also
-/// reads the parts before a new cancellation, to remove the cancelled records.
+/// reads the parts before a new cancellation, to remove the cancelled records. A count of one key reads all parts.
 public final class WaitingScan {
     private final ChunkIndex chunks;
     private final WaitingRecords waiting;
@@ -27,6 +30,11 @@ public final class WaitingScan {
     private final Map<PartitionId, TargetPartition> targetsById = new HashMap<>();
     /// Null for a count.
     private final @Nullable PageCollector page;
+    /// Null unless only the records with this key are counted.
+    private final @Nullable ByteBuffer key;
+    /// The records with that key, by the first offset of their part and their place in it. A record may move to
+    /// the end of the log and be found twice, so they are counted at the end.
+    private final Map<Long, BitSet> matches = new TreeMap<>();
     /// The end of the log when the scan began.
     private final long startEnd;
     /// Parts before this offset may have cancelled records that still count; 0 for none.
@@ -41,7 +49,12 @@ public final class WaitingScan {
     private final List<Long> unswept = new ArrayList<>();
 
     WaitingScan(
-            ChunkIndex chunks, WaitingRecords waiting, List<TargetPartition> targets, @Nullable PageCollector page) {
+            ChunkIndex chunks,
+            WaitingRecords waiting,
+            List<TargetPartition> targets,
+            @Nullable PageCollector page,
+            @Nullable ByteBuffer key) {
+        this.key = key;
         this.chunks = chunks;
         this.waiting = waiting;
         this.targets = targets;
@@ -79,6 +92,7 @@ public final class WaitingScan {
     }
 
     private boolean mayChangeResult(LogChunk chunk) {
+        if (key != null) return true;
         return page == null
                 ? chunk.first < sweepEnd || chunk.earliestMs < nextDueMs
                 : page.takes(chunk.earliestMs, chunk.latestMs);
@@ -107,12 +121,19 @@ public final class WaitingScan {
         } else if (!chunk.isInTransaction(offset)) {
             nextDueMs = Math.min(nextDueMs, record.timestampMs());
             if (page != null) page.add(DelayedRecord.of(target.id.index(), arrival, record));
+            if (key != null && key.equals(record.key()))
+                matches.computeIfAbsent(chunk.first, _ -> new BitSet()).set(Math.toIntExact(offset - chunk.first));
         }
     }
 
     /// Call it when [#next] has returned null.
     public DelayedAnswer result() {
         if (page != null) return page.result();
+        if (key != null)
+            return new DelayedAnswer.Matched(matches.entrySet().stream()
+                    .flatMapToLong(part -> part.getValue().stream().mapToLong(place -> part.getKey() + place))
+                    .filter(chunks::isWaiting)
+                    .count());
         long count = -unswept.stream().distinct().filter(chunks::isWaiting).count();
         for (var target : targets) {
             if (unswept.isEmpty()) target.sweptEnd = Math.max(target.sweptEnd, sweepEnd);

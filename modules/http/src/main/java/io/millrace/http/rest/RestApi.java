@@ -32,6 +32,7 @@ import io.millrace.http.rest.group.OffsetReset;
 import io.millrace.http.rest.group.OtherNodes;
 import io.millrace.http.rest.group.TopicConsumersRoute;
 import io.millrace.http.rest.link.LinkRoutes;
+import io.millrace.http.rest.message.CancelRoute;
 import io.millrace.http.rest.message.CountRoute;
 import io.millrace.http.rest.message.DelayedRoutes;
 import io.millrace.http.rest.message.MessageDecoding;
@@ -140,6 +141,8 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("GET", "topics/{topic}/delayed", none, DelayedRoutes::count);
         routes.add("DELETE", "topics/{topic}/delayed", DryRun.LOSS_PARAMETERS, DelayedRoutes::purge);
         routes.add("GET", "topics/{topic}/delayed/messages", DelayedRoutes.PARAMETERS, DelayedRoutes::list);
+        var cancel = needingLeaders(new CancelRoute(codecs.encoder()));
+        routes.add("POST", "topics/{topic}/delayed/cancel", CancelRoute.PARAMETERS, cancel);
         routes.add("GET", "topics", TopicRoutes.LIST_PARAMETERS, TopicRoutes::list);
         routes.add("POST", "topics", DryRun.PARAMETERS, TopicChangeRoutes::create);
         routes.add("GET", "topics/{topic}", none, TopicRoutes::describe);

@@ -1,11 +1,12 @@
-// The delayed messages of a queue that wait, and their purge.
+// The delayed messages of a queue that wait, their cancellation and their purge.
 
-import {h, div, replace} from './dom.js';
+import {h, div, button, replace} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {plural, time} from './format.js';
 import {errorBox} from './problem.js';
 import {line} from './messages.js';
+import {openDialog} from './dialog.js';
 import {openPlan} from './plan.js';
 
 const MAX_SHOWN = 100;
@@ -23,6 +24,7 @@ export function delayedTab(content, {signal, refresh}) {
       {name: 'Topic', wide: true, cell: message => message.topic},
       {name: 'Key', cell: message => message.omitted ? '' : line(message.key, message.key_encoding)},
       {name: 'Value', cell: message => message.omitted ? h('i', null, 'too large to show') : line(message.value, message.encoding)},
+      {name: 'Cancellation', cell: message => message.omitted || message.key === null ? '' : button('Cancel by key', () => cancel(message, refresh), 'small')},
     ],
   });
   content.append(toolbar, table.element, status);
@@ -37,6 +39,18 @@ export function delayedTab(content, {signal, refresh}) {
     replace(toolbar, pages.filter(page => page.messages.length).map(({topic}) =>
       h('button', {'data-topic': topic, click: () => purge(topic, refresh)}, topics.length > 1 ? `Purge those of ${topic}` : 'Purge delayed messages')));
   };
+}
+
+function cancel({topic, key, key_encoding}, next) {
+  openDialog({
+    title: `Cancel delayed messages of ${topic}?`,
+    action: 'Cancel them',
+    dangerous: true,
+    content: h('p', null, 'No waiting message with this key will be delivered: ', line(key, key_encoding)),
+    submit: () => send('POST', path`topics/${topic}/delayed/cancel`, {body: {key, key_encoding}}),
+    done: ({matched}) => matched === null ? 'Cancelled the messages, which could not be counted' : `Cancelled ${plural(matched, 'delayed message')}`,
+    next,
+  });
 }
 
 function purge(topic, next) {

@@ -7,6 +7,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.PersistentTreeMap;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.owner.Ownership;
+import io.millrace.model.record.HonouredHeaders;
 import io.millrace.model.record.ProducerIdRanges;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -339,6 +341,16 @@ public final class ClusterImage {
     /// What the settings of a topic mean, as far as no default of a node has a part in that.
     public OwnTopicPolicy ownPolicy(String topic) {
         return OwnTopicPolicy.ofOwn(config(ConfigResource.topic(topic)));
+    }
+
+    /// The delivery headers that have an effect in a topic. Only coordinators know all readers of a topic, so its
+    /// queues are taken to be the groups with its name, and those that its retention waits for.
+    public HonouredHeaders honouredHeaders(String topic) {
+        var policy = ownPolicy(topic);
+        boolean hasPriorities = Stream.concat(Stream.of(topic), policy.consumers().stream())
+                .anyMatch(group -> ConfigValues.of(config(ConfigResource.Kind.GROUP, group))
+                        .get(GroupSettings.SHARE_PRIORITY));
+        return new HonouredHeaders(policy.allowsDelays(), policy.hasTimeToLive(), hasPriorities);
     }
 
     /// Whether there is a topic of this name that has grown in key order.

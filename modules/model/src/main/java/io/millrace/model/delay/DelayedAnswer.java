@@ -36,6 +36,9 @@ public sealed interface DelayedAnswer {
         }
     }
 
+    /// How many records with a key wait. Records of open transactions do not count.
+    record Matched(long records) implements DelayedAnswer {}
+
     /// @param reason for the user
     record Failed(Errors code, String reason) implements DelayedAnswer {}
 }

@@ -1,5 +1,7 @@
 package io.millrace.model.delay;
 
+import java.nio.ByteBuffer;
+
 /// What to do with the delayed records of a topic that wait.
 public sealed interface DelayedQuery {
     /// Count them, and find when the first record is due.
@@ -16,6 +18,21 @@ public sealed interface DelayedQuery {
 
         public Page {
             if (max < 1 || max > MAX_RECORDS) throw new IllegalArgumentException("a page of " + max + " records");
+        }
+    }
+
+    /// Count those that a cancellation of this key would match.
+    ///
+    /// @param key       of at most [#MAX_KEY_BYTES]
+    /// @param partition of the topic, or [#ALL_PARTITIONS]
+    record Match(ByteBuffer key, int partition) implements DelayedQuery {
+        public static final int ALL_PARTITIONS = -1;
+        /// Waiting queries keep their keys in memory.
+        public static final int MAX_KEY_BYTES = 4 << 10;
+
+        public Match {
+            if (key.remaining() > MAX_KEY_BYTES)
+                throw new IllegalArgumentException("a key of " + key.remaining() + " bytes");
         }
     }
 

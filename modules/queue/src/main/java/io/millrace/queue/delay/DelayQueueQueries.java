@@ -66,6 +66,7 @@ final class DelayQueueQueries {
         switch (next.query()) {
             case DelayedQuery.Count() -> count(next.topicId());
             case DelayedQuery.Page page -> scan(schedule.list(next.topicId(), page), this::finish);
+            case DelayedQuery.Match match -> scan(schedule.match(next.topicId(), match), this::finish);
             case DelayedQuery.Purge _ -> purge(next);
         }
     }

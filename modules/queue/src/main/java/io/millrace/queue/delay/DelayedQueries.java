@@ -119,9 +119,15 @@ public final class DelayedQueries {
 
     private static DelayedAnswer combine(DelayedQuery query, List<DelayedAnswer> answers) {
         var total = DelayedAnswer.Counted.NONE;
+        long matched = 0;
         var parts = new ArrayList<DelayedAnswer.Listed>();
         for (var answer : answers) {
             switch (answer) {
+                case DelayedAnswer.Counted _
+                when query instanceof DelayedQuery.Match -> {
+                    return new Failed(Errors.UNSUPPORTED_VERSION, "a node runs an older release");
+                }
+                case DelayedAnswer.Matched(long records) -> matched += records;
                 case DelayedAnswer.Counted counted -> total = total.plus(counted);
                 case DelayedAnswer.Listed listed -> parts.add(listed);
                 case Failed failed -> {
@@ -129,6 +135,7 @@ public final class DelayedQueries {
                 }
             }
         }
+        if (query instanceof DelayedQuery.Match) return new DelayedAnswer.Matched(matched);
         if (!(query instanceof DelayedQuery.Page page)) return total;
         var collector = new PageCollector(page);
         parts.forEach(collector::addAll);

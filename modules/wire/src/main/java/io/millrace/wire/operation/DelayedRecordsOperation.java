@@ -49,6 +49,7 @@ public final class DelayedRecordsOperation
     private static final byte COUNTED = 0;
     private static final byte LISTED = 1;
     private static final byte FAILED = 2;
+    private static final byte MATCHED = 3;
 
     /// A query, and what it is about.
     ///
@@ -70,12 +71,18 @@ public final class DelayedRecordsOperation
 
     @Override
     public ApiMessage request(Question question) {
-        var out = ByteBuffer.allocate(NUMBERS_BYTES)
+        int keyBytes = question.query() instanceof DelayedQuery.Match match
+                ? match.key().remaining()
+                : 0;
+        var out = ByteBuffer.allocate(NUMBERS_BYTES + keyBytes)
                 .putLong(question.topicId().getMostSignificantBits())
                 .putLong(question.topicId().getLeastSignificantBits())
                 .putInt(question.log());
         if (question.query() instanceof DelayedQuery.Page(var after, int max)) put(after, out.putInt(max));
         else out.putInt(0);
+        // older nodes take a match for a count, which their answer shows
+        if (question.query() instanceof DelayedQuery.Match(var key, int partition))
+            out.putInt(partition).put(key.duplicate());
         var request = question.query() instanceof DelayedQuery.Purge
                 ? deleteRecords(question.topic())
                 : listOffsets(question.topic());
@@ -119,12 +126,15 @@ public final class DelayedRecordsOperation
                                 .name(),
                         topicId,
                         log,
-                        countOrPage(in));
+                        query(in));
     }
 
-    private static DelayedQuery countOrPage(ByteBuffer in) {
+    private static DelayedQuery query(ByteBuffer in) {
         int max = in.getInt();
-        return max == 0 ? new DelayedQuery.Count() : new DelayedQuery.Page(position(in), max);
+        if (max != 0) return new DelayedQuery.Page(position(in), max);
+        if (!in.hasRemaining()) return new DelayedQuery.Count();
+        int partition = in.getInt();
+        return new DelayedQuery.Match(take(in.remaining(), in), partition);
     }
 
     @Override
@@ -132,6 +142,8 @@ public final class DelayedRecordsOperation
         var content = switch (answer) {
             case DelayedAnswer.Counted(long records, long nextDueMs) ->
                 ByteBuffer.allocate(NUMBERS_BYTES).put(COUNTED).putLong(records).putLong(nextDueMs);
+            case DelayedAnswer.Matched(long records) ->
+                ByteBuffer.allocate(NUMBERS_BYTES).put(MATCHED).putLong(records);
             case DelayedAnswer.Listed listed -> encode(listed);
             case DelayedAnswer.Failed(var code, var reason) -> {
                 var text = UTF_8.encode(reason);
@@ -172,6 +184,7 @@ public final class DelayedRecordsOperation
     public Optional<DelayedAnswer> readResponse(ApiMessage response) {
         return tag().find(response).map(in -> switch (in.get()) {
             case COUNTED -> new DelayedAnswer.Counted(in.getLong(), in.getLong());
+            case MATCHED -> new DelayedAnswer.Matched(in.getLong());
             case LISTED -> listed(in);
             default ->
                 new DelayedAnswer.Failed(

@@ -83,6 +83,7 @@ public final class ProduceRoute implements Route {
         var idempotencyKey = idempotencyKey(request, topic).orElse(null);
         if (idempotencyKey != null && acks != TopicProducer.ACKS_ALL)
             throw Problem.invalid("an %s needs acks=all".formatted(Problem.IDEMPOTENCY_KEY), "leave acks out");
+        DeliveryHeaderCheck.require(request.kafka(), topic, messages);
         for (var part : withSchema) messages = part.encode(topic, messages, request, encoder);
         if (request.kafka().image().ownPolicy(topic).allowsDelays()) messages = NewMessage.cancellingByKey(messages);
         var outcomes =

@@ -58,7 +58,7 @@ public record TransactionRoute(RecordEncoder encoder) implements Route {
     }
 
     private Map<String, List<NewMessage>> byTopic(RestRequest request, MessageParser.Parsed parsed)
-            throws Problem, InterruptedException {
+            throws Problem, IOException, InterruptedException {
         var byTopic = new LinkedHashMap<String, List<NewMessage>>();
         for (int i = 0; i < parsed.messages().size(); i++) {
             var topic = parsed.topics().get(i);
@@ -66,6 +66,8 @@ public record TransactionRoute(RecordEncoder encoder) implements Route {
             byTopic.computeIfAbsent(topic, _ -> new ArrayList<>())
                     .add(parsed.messages().get(i));
         }
+        for (var entry : byTopic.entrySet())
+            DeliveryHeaderCheck.require(request.kafka(), entry.getKey(), entry.getValue());
         for (var part : SchemaPart.of(request))
             for (var entry : byTopic.entrySet())
                 entry.setValue(part.encode(entry.getKey(), entry.getValue(), request, encoder));
