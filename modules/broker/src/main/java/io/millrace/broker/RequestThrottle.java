@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import io.millrace.metadata.quota.QuotaType;
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.ClientState;
@@ -29,6 +30,10 @@ final class RequestThrottle {
 
     /// One second of a thread is 100 percent.
     private static final double NS_PER_PERCENT = 1e7;
+
+    /// The longest pause after a request of a share session. Clients give up acknowledgements that they cannot send
+    /// for a few seconds. The quota holds nevertheless, since a member gets no records while it is above it.
+    private static final long MAX_SHARE_PAUSE_NS = 1_000 * NS_PER_MS;
 
     private final Clock clock;
     private final QuotaUsage usage;
@@ -83,6 +88,8 @@ final class RequestThrottle {
             quotas.use(QuotaType.CONSUMER_BYTE_RATE, recordBytes(fetched));
         long pauseNs = quotas.pauseNs();
         if (pauseNs == 0) return;
+        if (response instanceof ShareFetchResponseData || response instanceof ShareAcknowledgeResponseData)
+            pauseNs = Math.min(pauseNs, MAX_SHARE_PAUSE_NS);
         pause(context, pauseNs);
         ThrottleTime.set(response, (int) Math.ceilDiv(pauseNs, NS_PER_MS));
         countThrottled(quotas.exceeded());

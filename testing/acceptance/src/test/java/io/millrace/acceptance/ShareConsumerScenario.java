@@ -136,7 +136,7 @@ class ShareConsumerScenario {
         }
     }
 
-    /// The batch is compressed, so it is sent whole, and the pause after it is longer than the lock.
+    /// The batch is compressed, so it is sent whole, and uses up the quota for longer than the lock lasts.
     @Test
     @MillraceOnly("in Kafka the locks expire during the pause")
     void aQuotaCostsNoDelivery() {
@@ -145,12 +145,16 @@ class ShareConsumerScenario {
         TestTopics.setGroupConfig(broker, group, "share.record.lock.duration.ms", "5000");
         broker.run("quota", "set", "consumer_byte_rate=20000", "--client-id", group);
         var jobs = produceOneBatch(topic, 400, 1_500, "compression.type", "gzip");
+        long startNs = System.nanoTime();
         try (var member = member(group, topic, "client.id", group)) {
             var got = ShareMembers.poll(member, jobs.size());
             assertEquals(
                     Set.of(Optional.empty()), Set.copyOf(member.commitSync().values()));
             assertEquals(jobs, got.stream().map(ConsumerRecord::value).toList());
-            assertTrue(metric(member, "fetch-throttle-time-max") > 5_000);
+            produce(topic, 0, 1);
+            assertEquals("r0", ShareMembers.poll(member, 1).getFirst().value());
+            assertTrue(System.nanoTime() - startNs > Duration.ofSeconds(5).toNanos(), "the quota holds");
+            assertEquals(1_000, metric(member, "fetch-throttle-time-max"), "franz-go gives up after 5 seconds");
         }
     }
 

@@ -79,6 +79,10 @@ final class LeaseFetch {
             return;
         }
         member.onFetched(requests.kafka(), leader, response.throttleTimeMs());
+        if (response.throttleTimeMs() > 0 && response.responses().isEmpty()) {
+            temporaryError = Errors.THROTTLING_QUOTA_EXCEEDED; // the leader has not looked for records
+            return;
+        }
         int failed = 0;
         for (var topic : response.responses())
             for (var data : topic.partitions())

@@ -127,6 +127,9 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
         int allowedBytes = Math.min(quotas == null ? maxBytes : quotas.limitFetchBytes(maxBytes), request.maxBytes());
         var partitions = session.partitions();
         if (partitions.isEmpty() || request.maxRecords() <= 0 || allowedBytes <= 0) return Promise.completed(List.of());
+        var lease = session.lease();
+        boolean isProbe = lease != null && lease.isProbe();
+        if (quotas != null && !isProbe && quotas.isFetchingExceeded()) return Promise.completed(List.of());
         boolean isRecordLimit = request.shareAcquireMode() == RECORD_LIMIT;
         int maxRecords = isRecordLimit
                 ? request.maxRecords()

@@ -43,6 +43,13 @@ public final class RequestQuotas {
         return excessNs == 0;
     }
 
+    /// Whether the client is above a quota that limits its fetches.
+    public boolean isFetchingExceeded() {
+        use(QuotaType.CONSUMER_BYTE_RATE, 0);
+        use(QuotaType.REQUEST_PERCENTAGE, 0);
+        return pauseNs() > 0;
+    }
+
     /// The maximum size of a fetch response: what the client may read in a second. So it need not pause for long.
     public int limitFetchBytes(int maxBytes) {
         var quota = quotas.find(QuotaType.CONSUMER_BYTE_RATE);
