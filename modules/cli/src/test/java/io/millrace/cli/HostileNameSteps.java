@@ -64,6 +64,10 @@ public final class HostileNameSteps {
             queue create --topic $T -- $N
             queue alter --retries 2 -- $N.shared
             queue redrive --dry-run -- $N.shared
+            queue pause -- $N.shared
+            queue describe -- $N.shared
+            queue list
+            queue resume -- $N.shared
             queue purge --dry-run -- $N.shared
             queue delete --dry-run -- $N.shared
             + dlq list $D

@@ -10,7 +10,11 @@ import io.millrace.cli.CliRun;
 import io.millrace.cli.command.ExitCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Uses `millrace queue` and `/api/v1/queues`, with workers that use HTTP.
 @Tag("full")
@@ -134,6 +139,53 @@ class QueueCommandsScenario {
         api.expect(400, "POST", "queues/" + queue + "/purge", "{\"dry_run\": true}");
         assertEquals(1, json("queue purge Q --yes").get("purgedDelayed").asInt());
         awaitCounts(queue, "0 0 0 0 0");
+    }
+
+    @Test
+    void aPausedQueueHandsOutNothingUntilItIsResumed(@TempDir Path directory) throws IOException {
+        run(ExitCode.OK, "queue create Q --partitions 1 --lock 1h");
+        var worker = new HttpWorker(api, queue, queue);
+        worker.write("held");
+        var held = worker.receiveOne("");
+        assertShows("would pause queue Q", run(ExitCode.OK, "queue pause Q --dry-run").out());
+        assertEquals("false", json("queue describe Q").get("paused").toString());
+
+        assertShows("paused queue Q", run(ExitCode.OK, "queue pause Q").out());
+        worker.write("waiting");
+        assertEquals(List.of(), worker.receive(1, 200, ""));
+        assertEquals("", run(ExitCode.OK, "consume Q --share-group Q --exec cat").out());
+        worker.acknowledge(200, "renew", held, "");
+        worker.acknowledge(200, "accept", held, "");
+        awaitCounts(queue, "1 0 0 0 0");
+
+        assertShows("queue resume Q", run(ExitCode.OK, "queue describe Q").out());
+        assertShows("Q is paused", run(ExitCode.OK, "queue list").err());
+        assertShows("queue Q is paused", json("status").get("next").toString());
+        var why = api.get("consumer-groups/" + queue + "/why");
+        assertEquals(List.of("paused"), why.findValuesAsText("cause"));
+        assertShows("is paused, with 1 record", why.get("status").asText());
+
+        run(ExitCode.OK, "queue create Q");
+        run(ExitCode.OK, "queue alter Q --retries 2");
+        var file = Files.writeString(directory.resolve("file.yaml"), "queues: [{name: %s, retries: 3}]".formatted(queue));
+        CliRun.at(broker.bootstrap(), new byte[0], "apply", "-f", file.toString()).exits(ExitCode.OK);
+        assertEquals(3, api.get("queues/" + queue).at("/settings/retries").asInt());
+        assertTrue(api.get("queues/" + queue).get("paused").asBoolean());
+
+        var waiting = CompletableFuture.supplyAsync(() -> worker.receiveOne(""), Thread::startVirtualThread);
+        api.expect(200, "POST", "queues/" + queue + "/resume", "");
+        assertEquals("waiting, delivery 1", HttpWorker.describe(waiting.join()));
+        api.expect(404, "POST", "queues/no-" + queue + "/pause", "");
+    }
+
+    @Test
+    void aNewQueueDoesNotInheritAPause() {
+        run(ExitCode.OK, "queue create Q");
+        for (var deletion : List.of("queue delete Q --yes", "group delete Q --yes")) {
+            api.expect(200, "POST", "queues/" + queue + "/pause", "{}");
+            run(ExitCode.OK, deletion);
+            assertEquals("false", json("queue create Q").get("paused").toString(), deletion);
+        }
     }
 
     @Test

@@ -74,6 +74,16 @@ record QueuePageSteps(Browser browser, BrokerProcess broker) {
         ConsoleScenario.open(broker, "#/queues/" + queue);
         browser.awaitText("[data-state=ready] dd", "2");
 
+        browser.clickText("Pause the queue");
+        browser.clickText("Pause");
+        browser.awaitText(".summary .badge", "paused");
+        ConsoleScenario.open(broker, "#/queues");
+        browser.awaitText("td:has(a[href$='%s']) .badge".formatted(queue), "paused");
+        ConsoleScenario.open(broker, "#/queues/" + queue);
+        browser.clickText("Resume the queue");
+        browser.clickText("Resume");
+        browser.awaitText(".toolbar", "Pause the queue");
+
         browser.clickText("Purge the queue");
         browser.clickText("Purge");
         browser.awaitText("[data-state=ready] dd", "0");

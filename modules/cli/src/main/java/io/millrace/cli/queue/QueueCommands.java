@@ -5,12 +5,14 @@ import picocli.CommandLine.Command;
 /// The command group `millrace queue`.
 @Command(
         name = "queue",
-        description = "Create, inspect, change and delete queues.",
+        description = "Create, inspect, change, pause and delete queues.",
         subcommands = {
             QueueCreate.class,
             QueueList.class,
             QueueDescribe.class,
             QueueAlter.class,
+            QueuePauseCommand.Pause.class,
+            QueuePauseCommand.Resume.class,
             QueueRedrive.class,
             QueuePurge.class,
             QueueDelete.class

@@ -89,6 +89,7 @@ final class QueueCreate extends QueueCommand {
             QueueText.settings(queue).forEach(out()::println);
             printUsage(wanted.topicName());
         }
+        if (queue.isKnownToBePaused()) noteWithCommand("the queue is paused: " + QueueText.resumption(name));
         result.warnings().forEach(this::noteWithCommand);
         return ExitCode.OK;
     }

@@ -39,6 +39,8 @@ final class QueueDescribe extends QueueCommand {
         }
         out().println(QueueText.line("queue", name));
         Owners.of(kafka, OwnedObject.queue(name)).ifPresent(owner -> out().println(QueueText.line("owner", owner)));
+        if (queue.isKnownToBePaused())
+            out().println(QueueText.line("paused", context().replaceProgramName(QueueText.resumption(name))));
         QueueText.counts(queue.counts(), nowMs).forEach(out()::println);
         StallOutput.lines(queue.stalls()).forEach(out()::println);
         for (var header : QueuePartition.ignoredHeaders(queue.partitions())) {

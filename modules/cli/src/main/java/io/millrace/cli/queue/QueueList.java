@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
             "",
             "Every share group is a queue. A question mark stands for a figure that is unknown.",
             "JSON: {\"queues\":[{\"name\",\"topics\",\"ready\",\"inFlight\",\"retrying\",\"delayed\",\"dead\",\"deletedUnread\",",
-            "  \"oldestAgeMs\",\"workerCount\",\"stalls\"}],\"silentNodes\"}"
+            "  \"oldestAgeMs\",\"workerCount\",\"paused\",\"stalls\"}],\"silentNodes\"}"
         })
 final class QueueList extends AdminCommand {
 
@@ -51,9 +51,12 @@ final class QueueList extends AdminCommand {
                     known(queue.workers() == null ? null : queue.workers().size()));
         }
         print(table);
-        for (var queue : queues)
+        for (var queue : queues) {
+            if (queue.isKnownToBePaused())
+                noteWithCommand("%s is paused: %s".formatted(queue.name(), QueueText.resumption(queue.name())));
             for (var stall : queue.stalls())
                 noteWithCommand("%s is held up because %s; see: millrace queue describe %s"
                         .formatted(queue.name(), stall.reason().cause(), shellWord(queue.name())));
+        }
     }
 }

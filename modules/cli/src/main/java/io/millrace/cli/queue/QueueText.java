@@ -1,5 +1,7 @@
 package io.millrace.cli.queue;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.client.queue.QueueCounts;
 import io.millrace.client.queue.QueueDescription;
@@ -32,6 +34,11 @@ public final class QueueText {
         return Stream.of(counts.ready(), counts.inFlight(), counts.retrying()).allMatch(Long.valueOf(0)::equals)
                 ? "-"
                 : UNKNOWN;
+    }
+
+    /// What a pause means, and how it ends.
+    static String resumption(String queue) {
+        return "workers get no jobs until you type: millrace queue resume " + shellWord(queue);
     }
 
     static List<String> counts(QueueCounts counts, long nowMs) {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
             "  \"traffic\":{\"inBytesPerSecond\",\"producers\",\"outBytesPerSecond\",\"consumers\",\"complete\"},",
             "  \"memory\":[{\"node\",\"stateBytes\",\"requestBytes\",\"availableBytes\",\"hasWaitingRequests\"}],",
             "  \"backup\":{\"location\",\"ageMs\"},\"groups\":[{\"group\",\"lag\",\"members\"}],",
-            "  \"queues\":[{\"name\",\"ready\",\"inFlight\",\"retrying\",\"dead\",\"oldestAgeMs\",\"workerCount\"}],",
+            "  \"queues\":[{\"name\",\"ready\",\"inFlight\",\"retrying\",\"dead\",\"oldestAgeMs\",\"paused\",\"workerCount\"}],",
             "  \"next\":[{\"finding\",\"action\"}],\"gaps\"}"
         })
 public final class Status extends AdminCommand {
@@ -105,6 +105,7 @@ public final class Status extends AdminCommand {
                 "retrying", counts.retrying(),
                 "dead", counts.dead(),
                 "oldestAgeMs", counts.oldestAgeMs(nowMs),
+                "paused", queue.isPaused(),
                 "workerCount", queue.workers() == null ? null : queue.workers().size());
     }
 

@@ -40,7 +40,7 @@ record StatusScreen(CommandContext context, ClusterStatus status, long nowMs) {
         line("memory", memory());
         line("backup", backup());
         line("groups", countBehind(status.groups(), GroupBacklog::lag));
-        line("queues", countBehind(status.queues(), StatusScreen::length));
+        line("queues", countBehind(status.queues(), StatusScreen::length) + countPaused(status.queues()));
         printGroups(furthestBehind(status.groups(), GroupBacklog::lag));
         printQueues(furthestBehind(status.queues(), StatusScreen::length));
         printSteps(NextStep.of(status));
@@ -109,6 +109,13 @@ record StatusScreen(CommandContext context, ClusterStatus status, long nowMs) {
         var age =
                 storage.backupMs().map(timeMs -> DurationFormat.formatShort(Math.max(1_000, nowMs - timeMs)) + " ago");
         return age.orElse(withoutBackup) + ", in " + storage.location().orElseThrow();
+    }
+
+    private static String countPaused(@Nullable List<QueueDescription> queues) {
+        long paused = queues == null
+                ? 0
+                : queues.stream().filter(QueueDescription::isKnownToBePaused).count();
+        return paused == 0 ? "" : ", %d paused".formatted(paused);
     }
 
     private static @Nullable Long length(QueueDescription queue) {

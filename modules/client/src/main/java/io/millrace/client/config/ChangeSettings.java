@@ -6,23 +6,27 @@ import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
 import io.millrace.client.Subject;
+import io.millrace.client.UnansweredException;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Step;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.SettingRegistry;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Changes settings of a topic, a group or a node: all of them, or none.
@@ -87,14 +91,7 @@ public record ChangeSettings(ConfigResource.Type kind, String name, Map<String, 
     /// What the cluster answers to the change.
     public AlterConfigsResourceResponse send(RequestSender kafka, boolean validateOnly)
             throws IOException, InterruptedException {
-        var resource = new AlterConfigsResource().setResourceType(kind.id()).setResourceName(name);
-        changes.forEach((setting, value) -> resource.configs()
-                .add(new AlterableConfig()
-                        .setName(setting)
-                        .setValue(value)
-                        .setConfigOperation((value == null ? OpType.DELETE : OpType.SET).id())));
-        var request = new IncrementalAlterConfigsRequestData().setValidateOnly(validateOnly);
-        request.resources().add(resource);
+        var request = request(validateOnly);
         // a node changes its own settings, unless it is down
         boolean isRunningNode = kind == ConfigResource.Type.BROKER
                 && !name.isEmpty()
@@ -103,6 +100,38 @@ public record ChangeSettings(ConfigResource.Type kind, String name, Map<String, 
                 ? kafka.send(Integer.parseInt(name), Call.of(request), kafka.timeout())
                 : kafka.send(Call.of(request));
         return response.responses().getFirst();
+    }
+
+    /// Returns when every broker that is not fenced has applied the change, which must have been made.
+    ///
+    /// A node answers a validation only when its metadata are as new as the controller's. A node that is down is
+    /// waited for until it is fenced: from then on it serves no partition.
+    public void awaitAllNodes(RequestSender kafka) throws IOException, InterruptedException {
+        var confirmed = new HashSet<Integer>();
+        Retries.run(kafka, () -> {
+            var missing = new TreeSet<>(NodeRequests.unfencedNodes(kafka));
+            missing.removeAll(confirmed);
+            NodeRequests.sendToAll(missing, node -> kafka.send(node, Call.of(request(true)), NodeRequests.TIMEOUT))
+                    .forEach((node, response) -> {
+                        if (response.responses().getFirst().errorCode() == Errors.NONE.code()) confirmed.add(node);
+                    });
+            missing.removeAll(confirmed);
+            if (missing.isEmpty()) return true;
+            throw new UnansweredException("%s is changed, but node %d has not confirmed that; repeat the command"
+                    .formatted(subject(kind, name), missing.getFirst()));
+        });
+    }
+
+    private IncrementalAlterConfigsRequestData request(boolean validateOnly) {
+        var resource = new AlterConfigsResource().setResourceType(kind.id()).setResourceName(name);
+        changes.forEach((setting, value) -> resource.configs()
+                .add(new AlterableConfig()
+                        .setName(setting)
+                        .setValue(value)
+                        .setConfigOperation((value == null ? OpType.DELETE : OpType.SET).id())));
+        var request = new IncrementalAlterConfigsRequestData().setValidateOnly(validateOnly);
+        request.resources().add(resource);
+        return request;
     }
 
     /// Nodes are changed during maintenance, so their changes wait for a restart.

@@ -150,6 +150,9 @@ public final class QueueCreation {
                 && (begun.containsAll(source.topic().leaders().keySet())
                         || !parts.workers().isEmpty());
         var group = isNew() ? Plan.of(ChangeSettings.ofGroup(wanted.name(), groupConfig())) : Plan.of();
+        // the settings of a deleted group stay, but its pause was not meant for this queue
+        if (parts.group() == null && Boolean.TRUE.equals(parts.isPaused()))
+            group = group.then(Plan.of(new QueuePause(wanted.name(), false)));
         var topic = wanted.topic() == null ? ownTopic() : sharedTopic();
         // with the settings of its group, a queue on a topic that others read may count as complete
         boolean isTopicFirst = source.claim() == Claim.SHARE || source.claim() == Claim.READ;

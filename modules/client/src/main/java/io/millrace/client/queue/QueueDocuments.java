@@ -40,8 +40,14 @@ public record QueueDocuments(FieldNames names, long nowMs) {
         return fields.values();
     }
 
+    /// The result of a [QueuePause].
+    public Map<String, @Nullable Object> pause(String queue, boolean isPaused) {
+        return names.object().put("name", queue).put("paused", isPaused).values();
+    }
+
     private FieldNames.Fields summary(QueueDescription queue) {
         return putCounts(names.object().put("name", queue.name()).put("topics", queue.topics()), queue.counts())
+                .put("paused", queue.isPaused())
                 .put("delayed", queue.counts().delayed())
                 .put("dead", queue.counts().dead())
                 .put(

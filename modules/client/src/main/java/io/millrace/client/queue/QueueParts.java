@@ -91,6 +91,12 @@ record QueueParts(
         return config.ownNames().contains(GroupSettings.SHARE_ISOLATION.name());
     }
 
+    /// Null if the client may not see the settings of the group.
+    @Nullable
+    Boolean isPaused() {
+        return config.isKnown() ? Boolean.valueOf(config.text(GroupSettings.SHARE_PAUSED)) : null;
+    }
+
     /// What a topic is to the queue; empty if the cluster does not tell.
     Optional<TopicUse> useOf(RequestSender kafka, String topic) throws IOException, InterruptedException {
         var request = TOPIC_USE.request(new TopicUseOperation.Question(name, topic));

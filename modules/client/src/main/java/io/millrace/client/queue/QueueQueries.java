@@ -92,16 +92,16 @@ public final class QueueQueries {
 
     private Summary summary(String name) throws IOException, InterruptedException {
         try {
-            var parts = QueueParts.require(kafka, name, DeadLetterSettings.TOPIC, GroupSettings.SHARE_ISOLATION);
+            var parts = QueueParts.require(
+                    kafka, name, DeadLetterSettings.TOPIC, GroupSettings.SHARE_ISOLATION, GroupSettings.SHARE_PAUSED);
             var topics = new ArrayList<ResourceConfig>();
             for (var topic : parts.topics()) topics.add(ResourceConfig.ofTopic(kafka, topic, ViewSettings.SOURCE));
             var partitions = partitions(parts);
             var counts = QueueCounts.of(partitions, null, countDeadLetters(parts));
             var deadLetters = parts.deadLetterTopic().orElse(null);
-            return new Summary(
-                    new QueueDescription(
-                            name, deadLetters, QueueSettings.NONE, parts.workers(), partitions, counts, List.of()),
-                    topics);
+            var queue = new QueueDescription(
+                    name, parts.isPaused(), deadLetters, QueueSettings.NONE, parts.workers(), partitions, counts, List.of());
+            return new Summary(queue, topics);
         } catch (ClientException | UnansweredException e) {
             LOG.debug("queue {} is not described", name, e);
             return Summary.unknown(name);
@@ -121,7 +121,7 @@ public final class QueueQueries {
         var partitions = partitions(parts);
         var counts = QueueCounts.of(partitions, countDelayed(topics), countDeadLetters(parts));
         return new QueueDescription(
-                name, deadLetters.name(), settings, parts.workers(), partitions, counts, warnings(name, sources));
+                name, parts.isPaused(), deadLetters.name(), settings, parts.workers(), partitions, counts, warnings(name, sources));
     }
 
     private List<String> warnings(String queue, List<ResourceConfig> sources) throws IOException, InterruptedException {

@@ -39,12 +39,16 @@ public record NextStep(String finding, String action) {
 
     private static void addFor(QueueDescription queue, List<NextStep> steps) {
         var name = shellWord(queue.name());
+        if (queue.isKnownToBePaused())
+            steps.add(new NextStep(
+                    "queue %s is paused".formatted(queue.name()), "to go on, type: millrace queue resume " + name));
         for (var stall : queue.stalls())
             steps.add(new NextStep(
                     "queue %s is held up because %s"
                             .formatted(queue.name(), stall.reason().cause()),
                     "see: millrace queue describe " + name));
         if (isPositive(queue.counts().ready())
+                && !queue.isKnownToBePaused()
                 && queue.workers() != null
                 && queue.workers().isEmpty())
             steps.add(new NextStep(

@@ -19,6 +19,7 @@ public record Cause(Kind kind, String summary, String advice, String command) {
         DISK_FAILED,
         DISK_QUOTA,
         TOO_FEW_REPLICAS,
+        PAUSED,
         MISSING_RIGHT,
         MISSING_TOPIC,
         CLOCK_SKEW,

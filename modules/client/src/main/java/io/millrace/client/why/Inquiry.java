@@ -71,6 +71,15 @@ public final class Inquiry {
     /// A lag up to this may be markers, so the records are read: coordinators scan only from committed offsets.
     private static final int MAX_MARKER_LAG = 2;
 
+    /// These are concluded from a backlog that does not shrink, which says nothing about a paused queue.
+    private static final Set<Cause.Kind> EFFECTS_OF_PAUSE = Set.of(
+            Cause.Kind.NOT_POLLING,
+            Cause.Kind.STALLED,
+            Cause.Kind.HOT_KEY,
+            Cause.Kind.HOT_PARTITION,
+            Cause.Kind.NOT_COMMITTING,
+            Cause.Kind.SLOW);
+
     private static final String UNKNOWN_STATUS = "cannot be examined on this node";
 
     private final RequestSender kafka;
@@ -185,7 +194,10 @@ public final class Inquiry {
             return "cannot be joined or described";
         }
         var backlogs = backlogs(group, description, clients);
-        if (!disorder.isEmpty() && description.isShared() && isUnordered(group)) disorder.clear();
+        var settings = description.isShared()
+                ? Setting.of(kafka, ConfigResource.Type.GROUP, group).orElse(List.of())
+                : List.<Setting>of();
+        if (Setting.valueIn(settings, GroupSettings.SHARE_ORDER).equals("none")) disorder.clear();
         var events = conditions(query)
                 .flatMap(each -> each.events().stream())
                 .sorted(Comparator.comparingLong(GroupEvent::ageMs).reversed())
@@ -209,9 +221,23 @@ public final class Inquiry {
         for (var member : description.members())
             unknownTopics.removeAll(member.partitions().keySet());
         findMissingTopics(unknownTopics);
+        if (Setting.valueIn(settings, GroupSettings.SHARE_PAUSED).equals("true")) return explainPause(group, lag);
+        if (description.isShared() && settings.isEmpty() && lag > 0)
+            gaps.add("You may not see the settings of the queue, and so not whether it is paused.");
         if (lag == 0) return causes.isEmpty() && !backlogs.isEmpty() ? "is not behind" : "has no known lag";
         return (causes.isEmpty() ? "keeps up, with %s to read" : "is %s behind")
                 .formatted(Phrases.count(lag, "record"));
+    }
+
+    /// Returns the end of the sentence about its status.
+    private String explainPause(String queue, long lag) {
+        causes.removeIf(cause -> EFFECTS_OF_PAUSE.contains(cause.kind()));
+        causes.add(new Cause(
+                Cause.Kind.PAUSED,
+                "The queue is paused, so its workers get no jobs.",
+                "When they can work again, resume it:",
+                "millrace queue resume " + shellWord(queue)));
+        return "is paused, with %s to read".formatted(Phrases.count(lag, "record"));
     }
 
     /// The topics for which the clients of a group have asked in vain. librdkafka leaves them out of its
@@ -342,11 +368,6 @@ public final class Inquiry {
         var keys = new KeyCauses(written.name(), KeyWriters.of(kafka, written, available::contains), nowMs);
         disorder.addAll(keys.ofDisorder());
         return keys;
-    }
-
-    private boolean isUnordered(String queue) throws IOException, InterruptedException {
-        var settings = Setting.of(kafka, ConfigResource.Type.GROUP, queue).orElse(List.of());
-        return Setting.valueIn(settings, GroupSettings.SHARE_ORDER).equals("none");
     }
 
     /// A loss to retention is a cause until a day after it was noticed, and while the group has not gone past it.

@@ -179,6 +179,8 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("GET", "queues/{queue}", none, QueueRoutes::describe);
         routes.add("PATCH", "queues/{queue}", DryRun.LOSS_PARAMETERS, QueueRoutes::change);
         routes.add("DELETE", "queues/{queue}", DryRun.LOSS_PARAMETERS, QueueRoutes::delete);
+        routes.add("POST", "queues/{queue}/pause", DryRun.PARAMETERS, request -> QueueRoutes.pause(request, true));
+        routes.add("POST", "queues/{queue}/resume", DryRun.PARAMETERS, request -> QueueRoutes.pause(request, false));
         routes.add("POST", "queues/{queue}/purge", DryRun.LOSS_PARAMETERS, QueueRoutes::purge);
         routes.add("POST", "queues/{queue}/redrive", none, QueueRoutes::redrive);
         routes.add("GET", "dlq", none, DeadLetterRoutes::topics);

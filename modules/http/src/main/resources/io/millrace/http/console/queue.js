@@ -6,7 +6,7 @@ import {Table} from './table.js';
 import {duration, plural, exactly} from './format.js';
 import {field, select, input, numberInput, deletion} from './dialog.js';
 import {link} from './topics.js';
-import {STATES, figure, lossBadge, oldest, queueLink, stallList} from './queues.js';
+import {STATES, figure, lossBadge, oldest, pauseBadge, queueLink, stallList} from './queues.js';
 import {delayedTab} from './delayed.js';
 import {deadLettersTab} from './dead-letters.js';
 import {groupCharts} from './flow.js';
@@ -31,8 +31,9 @@ export async function show(container, {parts, signal, fail}) {
   const refresh = async () => {
     const queue = await get(path`queues/${name}`, {}, signal);
     replace(summary, plural(queue.workers.length, 'worker'), queue.topics.map(topic => [' · reads ', anchor(link(topic), topic)]),
-      lossBadge(queue.deleted_unread));
-    replace(stalls, stallList(queue.stalls), queue.warnings?.map(text => paragraph(command(text))));
+      pauseBadge(queue), lossBadge(queue.deleted_unread));
+    replace(stalls, queue.paused && paragraph('Workers get no messages until the queue is resumed. Producers go on.'),
+      stallList(queue.stalls), queue.warnings?.map(text => paragraph(command(text))));
     replace(tiles,
       Object.entries(STATES).map(([state, title]) => h('div', {'data-state': state}, term(title, figure(queue[state])))),
       tile('Oldest', oldest(queue)));
@@ -45,6 +46,7 @@ export async function show(container, {parts, signal, fail}) {
 function overviewTab(content, {name, signal, fail, refresh}) {
   let latest;
   const settings = h('dl');
+  const pausing = h('span');
   const workers = new Table({
     label: 'Workers',
     key: worker => worker.member_id,
@@ -68,12 +70,17 @@ function overviewTab(content, {name, signal, fail, refresh}) {
   content.append(
     groupCharts(name, {signal, fail}),
     div('toolbar',
+      pausing,
       button('Change the settings', () => latest && change(latest, refresh)),
       button('Purge the queue', () => purge(name, refresh), 'dangerous'),
       button('Delete the queue', () => remove(name), 'dangerous')),
     h('h2', null, 'Settings'), settings, h('h2', null, 'Workers'), workers.element, h('h2', null, 'Partitions'), partitions.element);
   return queue => {
     latest = queue;
+    // a user who may not see the state gets both
+    replace(pausing,
+      queue.paused !== true && button('Pause the queue', () => pause(name, refresh)),
+      queue.paused !== false && button('Resume the queue', () => resume(name, refresh), 'primary'));
     replace(settings, Object.entries(describe(queue)).map(([title, text]) => term(title, text ?? figure(null))));
     workers.update(queue.workers);
     partitions.update(queue.partitions);
@@ -127,6 +134,28 @@ function change({name, settings}, next) {
       h('small', null, 'Write times as 500ms, 30s, 1h30m, 7d or forever.')),
     request: (values, query) => send('PATCH', path`queues/${name}`, {query, body: Object.fromEntries(changes(values))}),
     done: `Changed ${name}`,
+    next,
+  });
+}
+
+function pause(name, next) {
+  openPlan({
+    title: `Pause ${name}?`,
+    action: 'Pause',
+    content: paragraph('Workers get no more messages, and can finish those that they have. Producers go on.'),
+    request: (_, query) => send('POST', path`queues/${name}/pause`, {query, body: {}}),
+    done: `Paused ${name}`,
+    next,
+  });
+}
+
+function resume(name, next) {
+  openPlan({
+    title: `Resume ${name}?`,
+    action: 'Resume',
+    content: paragraph('Workers get its messages again.'),
+    request: (_, query) => send('POST', path`queues/${name}/resume`, {query, body: {}}),
+    done: `Resumed ${name}`,
     next,
   });
 }

@@ -24,7 +24,7 @@ export async function show(container, {signal, fail}) {
     empty: 'No queues. Create one, or read a topic as a member of a share group.',
     columns: [
       {name: 'Queue', field: 'name', cell: queue => [
-        anchor(queueLink(queue.name), queue.name), ' ', queue.stalls.length > 0 && badge('held up', 'bad'),
+        anchor(queueLink(queue.name), queue.name), ' ', pauseBadge(queue), queue.stalls.length > 0 && badge('held up', 'bad'),
         lossBadge(queue.deleted_unread)]},
       ...Object.entries(STATES).map(([state, name]) =>
         ({name, number: true, wide: state === 'retrying' || state === 'delayed', field: state, format: figure})),
@@ -64,6 +64,8 @@ export function oldest(counts) {
   if (counts.oldest_age_ms !== null) return duration(counts.oldest_age_ms / 1000);
   return [counts.ready, counts.in_flight, counts.retrying].every(number => number === 0) ? '–' : figure(null);
 }
+
+export const pauseBadge = queue => queue.paused === true && badge('paused', 'warn');
 
 /// Nothing unless messages were deleted before their group had read them.
 export const lossBadge = messages => messages > 0 && badge(`${count(messages)} deleted unread`, 'bad');

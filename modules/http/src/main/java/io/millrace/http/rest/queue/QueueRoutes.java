@@ -8,6 +8,7 @@ import io.millrace.client.queue.QueueChanges;
 import io.millrace.client.queue.QueueCreation;
 import io.millrace.client.queue.QueueDeletion;
 import io.millrace.client.queue.QueueDocuments;
+import io.millrace.client.queue.QueuePause;
 import io.millrace.client.queue.QueuePurging;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.http.rest.deadletter.RedriveRoute;
@@ -22,7 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/v1/queues`: lists, creates, changes, purges and deletes queues, and sends their dead letters back.
+/// `/api/v1/queues`: lists, creates, changes, pauses, purges and deletes queues, and sends their dead letters back.
 public final class QueueRoutes {
 
     private QueueRoutes() {}
@@ -84,6 +85,15 @@ public final class QueueRoutes {
         var plan = deletion.plan().preview(request.kafka());
         fields.values().putAll(DryRun.toJson(plan, CostSurvey.of(request.kafka(), plan)));
         return RestResponse.ofTree(200, fields.values());
+    }
+
+    /// `POST queues/{queue}/pause` and `POST queues/{queue}/resume`
+    public static RestResponse pause(RestRequest request, boolean isPaused)
+            throws Problem, IOException, InterruptedException {
+        var name = request.parameter("queue");
+        QueueBodies.requireNoFields(request.body().array());
+        var plan = QueuePause.plan(request.kafka(), name, isPaused);
+        return DryRun.run(request, plan, _ -> RestResponse.ofTree(200, documents().pause(name, isPaused)));
     }
 
     /// `POST queues/{queue}/purge`
