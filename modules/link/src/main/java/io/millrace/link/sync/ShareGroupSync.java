@@ -1,6 +1,7 @@
 package io.millrace.link.sync;
 
 import io.millrace.config.ConfigSource;
+import io.millrace.config.GroupSettings;
 import io.millrace.config.SettingRegistry;
 import io.millrace.coordinator.sharestate.OffsetSet;
 import io.millrace.coordinator.sharestate.Progress;
@@ -17,9 +18,15 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Task;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the settings of share groups, their start offsets, and the states of later records if the source has
@@ -29,9 +36,14 @@ import org.jspecify.annotations.Nullable;
 /// has moved keeps its progress.
 final class ShareGroupSync {
 
+    private static final String PAUSED = GroupSettings.SHARE_PAUSED.name();
+
     private final LocalCluster cluster;
     private final SourceCluster source;
     private final Map<String, Map<TopicPartition, Long>> copied = new HashMap<>();
+
+    /// The groups that were paused at the source when it was last asked.
+    private final Set<String> paused = new HashSet<>();
 
     ShareGroupSync(LocalCluster cluster, SourceCluster source) {
         this.cluster = cluster;
@@ -87,13 +99,16 @@ final class ShareGroupSync {
                             .flatMap(result -> result.configs().stream())
                             .filter(entry -> entry.configSource() == ConfigSource.GROUP.id()
                                     && entry.value() != null
+                                    && !entry.name().equals(PAUSED)
                                     && SettingRegistry.key(SettingRegistry.Scope.GROUP, entry.name()) != null)
                             .filter(entry -> link.spec().prefix().isEmpty()
                                     ? !entry.value().equals(own.get(entry.name()))
                                     : !own.containsKey(entry.name()))
                             .map(entry ->
                                     new ConfigCommand.ConfigEdit(entry.name(), ConfigCommand.Op.SET, entry.value()))
-                            .toList();
+                            .collect(Collectors.toCollection(ArrayList::new));
+                    if (link.spec().prefix().isEmpty())
+                        results.forEach(result -> followPause(group, result).ifPresent(edits::add));
                     return Task.collect(
                             edits,
                             edit -> cluster.change(new ConfigCommand.AlterConfigs(
@@ -101,7 +116,21 @@ final class ShareGroupSync {
                 });
     }
 
+    /// A queue that moves here must not be resumed by that. Only changes at the source follow, so that the link does
+    /// not undo a pause or resumption in this cluster.
+    private Optional<ConfigCommand.ConfigEdit> followPause(String group, DescribeConfigsResult source) {
+        if (source.errorCode() != Errors.NONE.code()) return Optional.empty();
+        boolean isPaused =
+                source.configs().stream().anyMatch(entry -> entry.name().equals(PAUSED) && "true".equals(entry.value()));
+        if (isPaused && paused.add(group))
+            return Optional.of(new ConfigCommand.ConfigEdit(PAUSED, ConfigCommand.Op.SET, "true"));
+        if (!isPaused && paused.remove(group))
+            return Optional.of(new ConfigCommand.ConfigEdit(PAUSED, ConfigCommand.Op.DELETE, null));
+        return Optional.empty();
+    }
+
     void forget(String group) {
         copied.remove(group);
+        paused.remove(group);
     }
 }

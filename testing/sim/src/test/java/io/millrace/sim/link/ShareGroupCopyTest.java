@@ -1,7 +1,9 @@
 package io.millrace.sim.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.sim.client.SiteClient;
 import io.millrace.sim.client.SiteMember;
 import io.millrace.sim.cluster.TestSite;
@@ -9,6 +11,7 @@ import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData.AcknowledgementBatch;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
@@ -96,6 +99,28 @@ class ShareGroupCopyTest {
 
         accept(0, 0);
         sites.untilEquals(3L, this::copiedStart);
+    }
+
+    @Test
+    void aPauseFollowsTheSourceAndIsNotUndoneWhileTheSourceStaysAsItIs() {
+        for (boolean isPaused : List.of(true, false)) {
+            setPaused(source, isPaused);
+            sites.untilEquals(isPaused, this::isPausedAtMirror);
+        }
+        setPaused(mirror, true);
+        accept(0, 2);
+        sites.untilEquals(3L, this::copiedStart);
+        link.promote();
+        assertTrue(isPausedAtMirror());
+    }
+
+    private void setPaused(TestSite where, boolean isPaused) {
+        sites.ok(where.admin.setConfig(Type.GROUP, "q", "share.paused", Boolean.toString(isPaused)));
+    }
+
+    private boolean isPausedAtMirror() {
+        return Boolean.parseBoolean(
+                mirror.site.image().config(ConfigResource.group("q")).get("share.paused"));
     }
 
     private long copiedStart() {
