@@ -108,6 +108,10 @@ final class Cluster implements AutoCloseable {
         run("cluster", "wait", "--timeout", Await.DEFAULT_TIMEOUT.toSeconds() + "s");
     }
 
+    int size() {
+        return nodes.size();
+    }
+
     BrokerProcess node(int id) {
         return nodes.get(id - 1);
     }
