@@ -95,6 +95,18 @@ final class MixedWorkers implements AutoCloseable {
         return all;
     }
 
+    /// The runs of each running worker without the text of the jobs, for failure messages.
+    @Override
+    public String toString() {
+        var text = new StringBuilder();
+        running.forEach((name, worker) -> {
+            text.append("\n").append(name).append(": ");
+            for (var run : worker.runs()) text.append(run.replaceFirst("^job-(\\d+)-[a-z]*, delivery (\\d+)$", "$1/$2 "));
+            if (worker instanceof Program(var process)) text.append(process.errorLines());
+        });
+        return text.toString();
+    }
+
     @Override
     public void close() {
         names().forEach(this::kill);

@@ -101,7 +101,7 @@ class MixedWorkersScenario {
         pauseAmidJobs();
         awaitAllFinished();
         var expected = jobs.stream().map(job -> job + ", delivery 1").toList();
-        assertEquals(Map.of(), differences(expected, workers.runs()), "runs beyond or below the expected number");
+        assertEquals(Map.of(), differences(expected, workers.runs()), () -> "runs too many or too few" + workers);
         assertEquals(List.of(), cluster.node(1).values("dlq." + QUEUE));
     }
 
@@ -216,7 +216,7 @@ class MixedWorkersScenario {
         for (var text : found) counts.merge(text, 1, Integer::sum);
         var differences = new TreeMap<String, Integer>();
         counts.forEach((text, count) -> {
-            if (count != 0) differences.put(text.replaceFirst("^(.{20}).+(.{20})$", "$1...$2"), count);
+            if (count != 0) differences.put(text.replaceFirst("^(.{20}).+(.{20})$", "$1...$2") + " (" + text.length() + " bytes)", count);
         });
         return differences;
     }
