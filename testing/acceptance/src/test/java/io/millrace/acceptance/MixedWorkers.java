@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
@@ -95,14 +96,13 @@ final class MixedWorkers implements AutoCloseable {
         return all;
     }
 
-    /// The runs of each running worker without the text of the jobs, for failure messages.
-    @Override
-    public String toString() {
-        var text = new StringBuilder();
+    /// The running workers that have run a job, and their errors, for failure messages.
+    String describeRunsOf(String job) {
+        var text = new StringJoiner("; ");
         running.forEach((name, worker) -> {
-            text.append("\n").append(name).append(": ");
-            for (var run : worker.runs()) text.append(run.replaceFirst("^job-(\\d+)-[a-z]*, delivery (\\d+)$", "$1/$2 "));
-            if (worker instanceof Program(var process)) text.append(process.errorLines());
+            var errors = worker instanceof Program(var process) ? " " + process.errorLines() : "";
+            for (var run : worker.runs())
+                if (run.startsWith(job)) text.add(name + run.substring(job.length()) + errors);
         });
         return text.toString();
     }
@@ -145,7 +145,8 @@ final class MixedWorkers implements AutoCloseable {
             consumer.subscribe(List.of(topic));
             while (!loop.isKilled) {
                 for (var job : consumer.poll(ShareMembers.POLL)) {
-                    loop.runs.add(job.value() + ", delivery " + job.deliveryCount().orElseThrow());
+                    loop.runs.add(
+                            job.value() + ", delivery " + job.deliveryCount().orElseThrow());
                     consumer.acknowledge(job, AcknowledgeType.ACCEPT);
                 }
                 var _ = consumer.commitSync();
@@ -207,7 +208,8 @@ final class MixedWorkers implements AutoCloseable {
         private volatile boolean isKilled;
 
         Loop(Consumer<Loop> work) {
-            end = CompletableFuture.runAsync(() -> work.accept(this), Thread.ofPlatform().daemon()::start);
+            end = CompletableFuture.runAsync(
+                    () -> work.accept(this), Thread.ofPlatform().daemon()::start);
         }
 
         @Override

@@ -8,13 +8,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.model.Seeds;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -79,7 +78,8 @@ class MixedWorkersScenario {
             cluster = nodes;
             producer = writer;
             workers = all;
-            for (var topic : List.of(TOPIC, UNREAD_TOPIC)) run("topic create %s -p %d -r %d".formatted(topic, PARTITIONS, NODES));
+            for (var topic : List.of(TOPIC, UNREAD_TOPIC))
+                run("topic create %s -p %d -r %d".formatted(topic, PARTITIONS, NODES));
             run("queue create %s --topic %s --lock %ds --retries 1".formatted(QUEUE, TOPIC, LOCK_SECONDS));
             run("quota set consumer_byte_rate=%d --default-client-id".formatted(QUOTA_BYTES));
             workers.names().forEach(workers::restart);
@@ -100,8 +100,15 @@ class MixedWorkersScenario {
         }
         pauseAmidJobs();
         awaitAllFinished();
-        var expected = jobs.stream().map(job -> job + ", delivery 1").toList();
-        assertEquals(Map.of(), differences(expected, workers.runs()), () -> "runs too many or too few" + workers);
+        var runs = workers.runs();
+        for (var job : jobs)
+            assertEquals(
+                    List.of(", delivery 1"),
+                    runs.stream()
+                            .filter(run -> run.startsWith(job))
+                            .map(run -> run.substring(job.length()))
+                            .toList(),
+                    () -> "%s: %s".formatted(abbreviate(job), workers.describeRunsOf(job)));
         assertEquals(List.of(), cluster.node(1).values("dlq." + QUEUE));
     }
 
@@ -194,7 +201,9 @@ class MixedWorkersScenario {
         assertEquals(0, describe().get("deletedUnread").asInt(-1), "jobs that were deleted unread");
         // the last lines of a program may still be on their way
         Await.until("a run of each job", () -> jobsThatRan().size() >= jobs.size());
-        assertEquals(Map.of(), differences(jobs, jobsThatRan()), "jobs that were changed or lost");
+        var ran = jobsThatRan();
+        for (var job : jobs) assertTrue(ran.remove(job), () -> abbreviate(job) + " was changed or lost");
+        assertEquals(0, ran.size(), "runs of jobs that nobody has written");
     }
 
     private void awaitNone(String... states) {
@@ -206,19 +215,11 @@ class MixedWorkersScenario {
     }
 
     private Set<String> jobsThatRan() {
-        return workers.runs().stream().map(run -> run.split(",", 2)[0]).collect(Collectors.toSet());
+        return workers.runs().stream().map(run -> run.split(",", 2)[0]).collect(Collectors.toCollection(HashSet::new));
     }
 
-    /// How much more often each text was found than expected, by its beginning and end.
-    private static Map<String, Integer> differences(Collection<String> expected, Collection<String> found) {
-        var counts = new TreeMap<String, Integer>();
-        for (var text : expected) counts.merge(text, -1, Integer::sum);
-        for (var text : found) counts.merge(text, 1, Integer::sum);
-        var differences = new TreeMap<String, Integer>();
-        counts.forEach((text, count) -> {
-            if (count != 0) differences.put(text.replaceFirst("^(.{20}).+(.{20})$", "$1...$2") + " (" + text.length() + " bytes)", count);
-        });
-        return differences;
+    private static String abbreviate(String job) {
+        return "%.20s (%d bytes)".formatted(job, job.length());
     }
 
     private JsonNode describe() {
@@ -239,7 +240,8 @@ class MixedWorkersScenario {
         return json("topic", "describe", topic, "--json")
                 .get("partitions")
                 .valueStream()
-                .allMatch(partition -> partition.get("earliest").asLong(-1) == partition.get("latest").asLong());
+                .allMatch(partition -> partition.get("earliest").asLong(-1)
+                        == partition.get("latest").asLong());
     }
 
     private void run(String command) {

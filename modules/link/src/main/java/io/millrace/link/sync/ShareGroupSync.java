@@ -99,6 +99,7 @@ final class ShareGroupSync {
                             .flatMap(result -> result.configs().stream())
                             .filter(entry -> entry.configSource() == ConfigSource.GROUP.id()
                                     && entry.value() != null
+                                    && !GroupSettings.isOfOneCluster(entry.name())
                                     && !entry.name().equals(PAUSED)
                                     && SettingRegistry.key(SettingRegistry.Scope.GROUP, entry.name()) != null)
                             .filter(entry -> link.spec().prefix().isEmpty()
@@ -120,8 +121,8 @@ final class ShareGroupSync {
     /// not undo a pause or resumption in this cluster.
     private Optional<ConfigCommand.ConfigEdit> followPause(String group, DescribeConfigsResult source) {
         if (source.errorCode() != Errors.NONE.code()) return Optional.empty();
-        boolean isPaused =
-                source.configs().stream().anyMatch(entry -> entry.name().equals(PAUSED) && "true".equals(entry.value()));
+        boolean isPaused = source.configs().stream()
+                .anyMatch(entry -> entry.name().equals(PAUSED) && "true".equals(entry.value()));
         if (isPaused && paused.add(group))
             return Optional.of(new ConfigCommand.ConfigEdit(PAUSED, ConfigCommand.Op.SET, "true"));
         if (!isPaused && paused.remove(group))
