@@ -37,7 +37,7 @@ public final class DeadLetterSettings {
     public static final ConfigKey<Boolean> COPY_RECORD = ConfigKey.ofBoolean(
                     "errors.deadletterqueue.copy.record.enable", true)
             .doc("Whether dead letters contain the key, the value and the headers of the record. Those of a topic"
-                    + " with retention.consumers always do.")
+                    + " with retention.consumers always do, and so do those of jobs that are past its retention.")
             .differsFromKafka("the record may be deleted when somebody looks for the cause");
 
     /// The settings of a server.

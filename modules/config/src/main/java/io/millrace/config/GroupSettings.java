@@ -2,6 +2,7 @@ package io.millrace.config;
 
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
+import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +105,15 @@ public final class GroupSettings {
             .allow(v -> v.toMillis() >= 0, "0 or more milliseconds")
             .doc("The longest time between two deliveries of a record to a share group.");
 
+    public static final ConfigKey<List<String>> QUEUE_TOPICS = ConfigKey.ofList("share.queue.topics", "")
+            .doc("The topics and views whose retention and compaction wait for the unfinished jobs of this queue."
+                    + " queue create sets it, and the cluster keeps it equal to what the queue reads.");
+
+    public static final ConfigKey<List<String>> QUEUE_RESUME = ConfigKey.ofList("share.queue.resume.offsets", "")
+            .allow(ResumePoints::isValid, "a list of TOPIC_ID:OFFSET:OFFSET..., with an offset for each partition")
+            .doc("Where a queue of this name begins instead of at the first record, since an earlier queue has"
+                    + " finished the jobs before. queue delete sets it, and it is removed with the topics.");
+
     public static final ConfigKey<Boolean> SPLIT_WAIT = ConfigKey.ofBoolean("split.wait", true)
             .doc("Whether the group gets the new partitions of a topic that has grown in key order only after the"
                     + " earlier records of their keys. With false it gives up that order.");
@@ -133,6 +143,8 @@ public final class GroupSettings {
             SHARE_BACKOFF,
             SHARE_MAX_BACKOFF,
             SHARE_SESSION_MS,
+            QUEUE_RESUME,
+            QUEUE_TOPICS,
             SPLIT_WAIT,
             StreamsGroupSettings.ofGroup(StreamsGroupSettings.RECOVERY_LAG),
             StreamsGroupSettings.ofGroup(StreamsGroupSettings.ASSIGNMENT_MS),
@@ -147,6 +159,20 @@ public final class GroupSettings {
             StreamsGroupSettings.ofGroup(StreamsGroupSettings.TASK_OFFSET_MS));
 
     private GroupSettings() {}
+
+    /// Whether somebody has made a queue of the group whose own settings have these names. Creations that could
+    /// not set [#QUEUE_TOPICS] have stored three others, and Kafka does not have [#SHARE_BACKOFF].
+    public static boolean isQueue(Collection<String> own) {
+        return own.contains(QUEUE_TOPICS.name())
+                || (own.contains(SHARE_BACKOFF.name())
+                        && own.contains(SHARE_ISOLATION.name())
+                        && own.contains(SHARE_OFFSET_RESET.name()));
+    }
+
+    /// Whether a setting describes the topics of one cluster, so that it means nothing in another cluster.
+    public static boolean isOfOneCluster(String name) {
+        return name.equals(QUEUE_TOPICS.name()) || name.equals(QUEUE_RESUME.name());
+    }
 
     private static boolean isOffsetReset(String text) {
         if (text.equals("latest") || text.equals("earliest")) return true;

@@ -193,6 +193,8 @@ class KafkaDefinitionsTest {
                         "share.order",
                         "share.paused",
                         "share.priority",
+                        "share.queue.resume.offsets",
+                        "share.queue.topics",
                         "split.wait",
                         "share.retry.backoff.max.ms",
                         "share.retry.backoff.ms",

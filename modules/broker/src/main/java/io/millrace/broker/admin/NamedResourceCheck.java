@@ -1,6 +1,7 @@
 package io.millrace.broker.admin;
 
 import io.millrace.config.DeadLetterSettings;
+import io.millrace.config.GroupSettings;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.command.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.image.ConfigResource;
@@ -46,7 +47,21 @@ final class NamedResourceCheck {
             return checkConsumers(context, value, before);
         if (kind == ConfigResource.Kind.GROUP && setting.name().equals(DeadLetterSettings.TOPIC.name()))
             return checkDeadLetterTopic(context, resource.name(), value.strip(), before.strip());
+        if (kind == ConfigResource.Kind.GROUP && setting.name().equals(GroupSettings.QUEUE_TOPICS.name()))
+            return checkQueueTopics(context, value, before);
         return Optional.empty();
+    }
+
+    /// A queue keeps the records of these topics, and may get them as dead letters.
+    private static Optional<Refusal> checkQueueTopics(RequestContext context, String value, String before) {
+        var known = items(before).toList();
+        return items(value)
+                .filter(topic -> !known.contains(topic) && !context.access().allowsForTopic(Operation.READ, topic))
+                .findFirst()
+                .map(topic -> new Refusal(
+                        Errors.TOPIC_AUTHORIZATION_FAILED,
+                        context.missingRight(Operation.READ, ResourceType.TOPIC, topic)
+                                .message()));
     }
 
     /// What is deleted shows how far a group is.

@@ -1,6 +1,7 @@
 package io.millrace.link.check;
 
 import io.millrace.config.ConfigSource;
+import io.millrace.config.GroupSettings;
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.SourceCluster;
@@ -69,6 +70,7 @@ record ShareGroupCheck(LocalCluster cluster, SourceCluster source, Link link, Se
         return theirs.configs().stream()
                 .filter(entry -> entry.configSource() == ConfigSource.GROUP.id()
                         && entry.value() != null
+                        && !GroupSettings.isOfOneCluster(entry.name())
                         && !entry.value().equals(own.get(entry.name())))
                 .map(entry -> difference(
                         group,

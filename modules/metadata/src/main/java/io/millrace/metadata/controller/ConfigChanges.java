@@ -50,6 +50,8 @@ final class ConfigChanges {
             Map.entry(ServerSettings.REPLICAS_MOVE_TO.name(), ClusterLevel.REASSIGNMENT),
             Map.entry(TopicSettings.REPLICATION_FACTOR.name(), ClusterLevel.REASSIGNMENT),
             Map.entry(TopicSettings.DELIVERY_DELAY.name(), ClusterLevel.DELAYED_RECORDS),
+            Map.entry(GroupSettings.QUEUE_TOPICS.name(), ClusterLevel.KEPT_JOBS),
+            Map.entry(GroupSettings.QUEUE_RESUME.name(), ClusterLevel.KEPT_JOBS),
             Map.entry(TopicSettings.PARTITIONER.name(), ClusterLevel.SPLITS),
             Map.entry(TopicSettings.ENFORCE_PARTITIONER.name(), ClusterLevel.SPLITS),
             Map.entry(TopicSettings.KEEP_ORDER.name(), ClusterLevel.SPLITS),

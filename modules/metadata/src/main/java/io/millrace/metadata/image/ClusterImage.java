@@ -58,6 +58,9 @@ public final class ClusterImage {
     /// Null until it is needed. Threads may compute it at the same time; the list is immutable.
     private @Nullable List<ConfigResource> groupsOrderedByKey;
 
+    /// Null until it is needed, like [#groupsOrderedByKey].
+    private @Nullable Queues queues;
+
     ClusterImage(
             long index,
             ClusterProperties properties,
@@ -372,6 +375,15 @@ public final class ClusterImage {
     /// The resources that have settings of their own.
     public Collection<ConfigResource> configuredResources() {
         return configs.keySet();
+    }
+
+    /// Only the first call looks at all resources.
+    public Queues queues() {
+        var known = queues;
+        if (known != null) return known;
+        known = new Queues(this);
+        queues = known;
+        return known;
     }
 
     /// The share groups that deliver in the order of keys. Only the first call looks at all resources.

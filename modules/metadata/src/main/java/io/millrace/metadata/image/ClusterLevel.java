@@ -128,6 +128,9 @@ public enum ClusterLevel {
     /// The metadata has the [Provenance] of dead-letter topics and views. Older releases cannot read its records.
     public static final ClusterLevel PROVENANCE = RECOVERY;
 
+    /// Retention and compaction wait for the unfinished jobs of queues. Older releases would delete them.
+    public static final ClusterLevel KEPT_JOBS = CHECKED_STORE_CLOCK;
+
     /// Requests that a node forwards for a client of the HTTP port have the groups of the user. Older releases
     /// cannot read such requests.
     public static final ClusterLevel USER_GROUPS = LARGE_CLUSTERS;
