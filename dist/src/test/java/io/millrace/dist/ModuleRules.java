@@ -251,6 +251,8 @@ final class ModuleRules {
     /// The only classes that may read the settings of a topic itself, which lack the inherited defaults. Others ask
     /// a `TopicPolicy`, or `ClusterImage.ownPolicy`.
     static final Set<String> OWN_TOPIC_SETTINGS_READERS = Set.of(
+            // it tells a chosen retention from a default
+            "replica/UnfinishedJobs",
             // they store, list, copy or compare them
             "broker/admin/AlterConfigsHandlers",
             "broker/admin/NamedResourceCheck",

@@ -33,6 +33,7 @@ public final class ConsumedRecords {
         if (!partition.isLeader() || !partition.config().consumers().equals(consumers)) return;
         this.slowest = slowest.orElse(null);
         long end = Math.min(slowest.map(GroupPosition::offset).orElse(0L), partition.lastStableOffset());
+        end = Math.min(end, partition.deletions().jobs().limitOfConsumers());
         end = Math.min(end, partition.mirror().firstNeededOffset());
         end = Math.min(end, partition.deletions().input().deletionLimit());
         end = partition.deletions().input().limitRetention(end);
@@ -50,10 +51,12 @@ public final class ConsumedRecords {
         while (deleted < MAX_SEGMENTS_PER_CALL && partition.maintenance().deleteBeforeStart()) deleted++;
     }
 
-    /// The records that the slowest group keeps from being deleted; empty if there are none, or if this node
-    /// does not lead the partition.
+    /// The records that the slowest group or queue keeps from being deleted; empty if there are none, or if this
+    /// node does not lead the partition.
     public Optional<HeldRecords> held() {
-        if (!partition.isLeader() || partition.config().consumers().isEmpty()) return Optional.empty();
+        if (!partition.isLeader() || partition.isOffline()) return Optional.empty();
+        if (partition.config().consumers().isEmpty())
+            return partition.deletions().jobs().held();
         var group = slowest;
         long count = partition.highWatermark() - partition.logStartOffset();
         return group == null || count <= 0 ? Optional.empty() : Optional.of(new HeldRecords(group.group(), count));

@@ -41,16 +41,18 @@ public final class PartitionMaintenance {
         isSuspect = true;
     }
 
-    /// One step of retention: deletes at most one segment, and nothing that is not committed. The leader decides;
-    /// a follower deletes only what the leader has deleted.
+    /// One step of retention: deletes at most one segment, and nothing that is uncommitted or an unfinished job.
+    /// The leader decides; a follower deletes only what the leader has deleted.
     ///
     /// @return whether there may be more to delete
     boolean applyRetention() {
         if (partition.mirror().isFrozen()) return false;
         partition.tiers().applyRetention();
         boolean decidesLocally = partition.isLeader() && !partition.tiers().isTiered();
+        long safeEnd =
+                Math.min(partition.highWatermark(), partition.deletions().jobs().limit());
         return deleteSegment(() -> {
-            if (log.applyRetention(decidesLocally ? partition.highWatermark() : log.startOffset()) > 0) return true;
+            if (log.applyRetention(decidesLocally ? safeEnd : log.startOffset()) > 0) return true;
             checkErasure();
             return false;
         });
@@ -122,7 +124,7 @@ public final class PartitionMaintenance {
 
     /// How much of the log needs compaction, up to the last stable offset. It is also due for an erasure.
     public CompactionBacklog compactionBacklog(LogCleaner cleaner) {
-        var backlog = isCompacted() ? cleaner.backlog(log, stableOffset()) : CompactionBacklog.NONE;
+        var backlog = isCompacted() ? cleaner.backlog(log, compactableEnd()) : CompactionBacklog.NONE;
         return isErasureReady(cleaner) ? backlog.asDue() : backlog;
     }
 
@@ -137,6 +139,12 @@ public final class PartitionMaintenance {
     private long erasableEnd() {
         var tiers = partition.tiers();
         return tiers.isCopying() ? Math.min(stableOffset(), tiers.remote().endOffset()) : stableOffset();
+    }
+
+    private long compactableEnd() {
+        return Math.min(
+                stableOffset(),
+                Math.max(log.startOffset(), partition.deletions().jobs().limit()));
     }
 
     private long stableOffset() {
@@ -176,7 +184,7 @@ public final class PartitionMaintenance {
                 ? cleaner.startErasure(log, erasableEnd(), limits, codecs.reader(), codecs.filter(), loop, whenDone)
                 : isCompacted()
                         && cleaner.startCompaction(
-                                log, stableOffset(), held, codecs.reader(), codecs.filter(), loop, whenDone);
+                                log, compactableEnd(), held, codecs.reader(), codecs.filter(), loop, whenDone);
         return isStarted ? partition.usage().keepOpenFor(promise) : Promise.completed(Outcome.NOTHING_TO_DO);
     }
 

@@ -93,11 +93,11 @@ public final class PartitionTiers extends ReplicaTiers {
     }
 
     /// The store is compacted only before this offset. Otherwise a value that a restore gives up could replace a
-    /// value that it keeps.
+    /// value that it keeps, or a later job an unfinished job.
     public long compactionLimit() {
         boolean mayBeRolledBack =
                 log.producers().hasMarkers() && replication.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS);
-        return mayBeRolledBack ? settledEnd : Long.MAX_VALUE;
+        return Math.min(mayBeRolledBack ? settledEnd : Long.MAX_VALUE, partition.deletions().jobs().limit());
     }
 
     /// Deletes the records before `offset`; those of a tiered partition once the controller has committed that.
@@ -278,7 +278,8 @@ public final class PartitionTiers extends ReplicaTiers {
     private void expireLocalSegments(long committed) throws IOException {
         var config = logConfig();
         if (!config.deletesOldSegments()) return;
-        long first = local().firstRetainedOffset(config.retentionMs(), config.retentionBytes(), committed);
+        long safeEnd = Math.min(committed, partition.deletions().jobs().limit());
+        long first = local().firstRetainedOffset(config.retentionMs(), config.retentionBytes(), safeEnd);
         if (first > log.startOffset())
             advanceStart(partition.deletions().input().limitRetention(first));
     }

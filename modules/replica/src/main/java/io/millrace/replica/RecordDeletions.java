@@ -22,6 +22,7 @@ public final class RecordDeletions {
     private final OffsetWaiters<Errors> waiters = new OffsetWaiters<>(0);
     private final ConsumedRecords consumed;
     private final RestorableInput input;
+    private final UnfinishedJobs jobs;
 
     /// See [Replica#deletedOnRequest]. The [PartitionSlot] keeps it while the replica is dormant.
     OffsetRange onRequest = OffsetRange.EMPTY;
@@ -32,6 +33,12 @@ public final class RecordDeletions {
         this.replication = replication;
         this.consumed = new ConsumedRecords(partition);
         this.input = new RestorableInput(partition, replication);
+        this.jobs = new UnfinishedJobs(partition, replication);
+    }
+
+    /// What queues need of the records.
+    public UnfinishedJobs jobs() {
+        return jobs;
     }
 
     /// What a restore needs of the deleted records.

@@ -6,6 +6,8 @@ import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.model.Task;
 import io.millrace.replica.Partition;
+import io.millrace.replica.UnfinishedJobs;
+import io.millrace.replica.UnfinishedJobs.ChosenRetention;
 import io.millrace.tiering.format.Page;
 import io.millrace.tiering.write.Leadership;
 import io.millrace.tiering.write.ManifestChange;
@@ -13,7 +15,8 @@ import io.millrace.tiering.write.WriteContext;
 import java.util.List;
 
 /// Applies `retention.ms` and `retention.bytes` to the objects of a partition, and drops the objects before its
-/// start offset. The start offset advances in the same commit, so it never names a deleted object.
+/// start offset. The start offset advances in the same commit, so it never names a deleted object. An object
+/// with an unfinished job stays.
 final class Expiry {
 
     /// The rest is left to the next run, so that the list of garbage stays short.
@@ -27,8 +30,11 @@ final class Expiry {
     private final LogConfig config;
     private final long nowMs;
     private final long firstKeptOffset;
+    private final UnfinishedJobs jobs;
+    private final long firstJobOffset;
+    private final ChosenRetention chosen;
 
-    /// The size of the partition in both tiers, where no record counts twice.
+    /// The size of the partition in both tiers from the next object on, where no record counts twice.
     private long remainingBytes;
     private long droppedEnd;
     private int pageCount;
@@ -41,6 +47,9 @@ final class Expiry {
         this.before = leadership.remote();
         this.summary = summary;
         this.firstKeptOffset = partition.deletions().input().firstKeptOffset();
+        this.jobs = partition.deletions().jobs();
+        this.firstJobOffset = jobs.limit();
+        this.chosen = jobs.chosenRetention();
         this.config = partition.tiers().logConfig();
         this.nowMs = context.access().time().nowMs();
         this.remainingBytes = totalBytes(partition, summary);
@@ -49,7 +58,18 @@ final class Expiry {
     /// Whether the first object is to be dropped. Needs no manifest.
     static boolean isDue(Partition partition, ManifestSummary summary, long nowMs) {
         return summary.oldest().endOffset() <= partition.deletions().input().firstKeptOffset()
-                || hasExpired(summary.oldest(), partition.tiers().logConfig(), totalBytes(partition, summary), nowMs);
+                || (summary.oldest().endOffset() <= partition.deletions().jobs().limit()
+                        && hasExpired(summary.oldest(), partition.tiers().logConfig(), totalBytes(partition, summary), nowMs));
+    }
+
+    /// Lets the unfinished jobs in the first object become dead letters, if their time has come. The run that then
+    /// drops this object does the same for the next objects.
+    static void reportExpiredJobs(Partition partition, ManifestSummary summary, long nowMs) {
+        var jobs = partition.deletions().jobs();
+        if (jobs.queues().isEmpty()) return;
+        var chosen = jobs.chosenRetention();
+        if (exceeds(summary.oldest(), chosen.ms(), chosen.bytes(), totalBytes(partition, summary), nowMs))
+            jobs.onObjectsExpired(chosen, summary.oldest().endOffset());
     }
 
     /// The time until the first object expires, if nothing is appended.
@@ -70,12 +90,17 @@ final class Expiry {
     }
 
     private static boolean hasExpired(ManifestSummary.Oldest object, LogConfig config, long totalBytes, long nowMs) {
-        if (!config.deletesOldSegments()) return false;
-        return (config.retentionMs() >= 0 && nowMs - object.appendedMs() > config.retentionMs())
-                || (config.retentionBytes() >= 0 && totalBytes - object.bytes() >= config.retentionBytes());
+        return config.deletesOldSegments()
+                && exceeds(object, config.retentionMs(), config.retentionBytes(), totalBytes, nowMs);
     }
 
-    /// Commits nothing if the settings have changed meanwhile.
+    private static boolean exceeds(
+            ManifestSummary.Oldest object, long retentionMs, long retentionBytes, long totalBytes, long nowMs) {
+        return (retentionMs >= 0 && nowMs - object.appendedMs() > retentionMs)
+                || (retentionBytes >= 0 && totalBytes - object.bytes() >= retentionBytes);
+    }
+
+    /// Commits nothing if the settings have changed meanwhile, or if a queue needs the dropped records now.
     Task<?> run() {
         var listed = context.manifests()
                 .load(leadership.id(), summary.manifest())
@@ -91,7 +116,7 @@ final class Expiry {
                         () -> leadership
                                 .partition()
                                 .filter(partition ->
-                                        partition.tiers().logConfig().equals(config))))
+                                        partition.tiers().logConfig().equals(config) && droppedEnd <= Math.max(firstKeptOffset, partition.deletions().jobs().limit()))))
                 .andFinally(change::close);
     }
 
@@ -101,11 +126,14 @@ final class Expiry {
         return context.manifests().forEachObject(leadership.id(), List.of(page), () -> true, object -> {
             var oldest = new ManifestSummary.Oldest(
                     object.offsets().end(), object.recordBytes(), object.times().lastAppendMs());
-            boolean mayGo = oldest.endOffset() <= firstKeptOffset || hasExpired(oldest, config, remainingBytes, nowMs);
+            boolean mayGo = oldest.endOffset() <= firstKeptOffset
+                    || (oldest.endOffset() <= firstJobOffset && hasExpired(oldest, config, remainingBytes, nowMs));
+            if (exceeds(oldest, chosen.ms(), chosen.bytes(), remainingBytes, nowMs))
+                jobs.onObjectsExpired(chosen, oldest.endOffset());
+            remainingBytes -= oldest.bytes();
             hasKeptObject |= !mayGo || pageCount > MAX_DROPPED_PAGES;
             if (hasKeptObject) return change.append(object);
             change.drop(object);
-            remainingBytes -= oldest.bytes();
             droppedEnd = oldest.endOffset();
             return Task.done();
         });
