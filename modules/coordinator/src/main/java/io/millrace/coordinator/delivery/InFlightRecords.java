@@ -45,6 +45,8 @@ public final class InFlightRecords {
     /// While so many records wait for the dead-letter topic, the errors of further records are not kept.
     private static final int MAX_DEAD_WITH_ERRORS = 10_000;
 
+    private static final String PAST_RETENTION = "it is past the retention of its topic";
+
     private final RecordRuns runs;
     private final UnstoredChanges changes;
     private final DeadLetterHistory deadLetters;
@@ -352,6 +354,13 @@ public final class InFlightRecords {
     /// The time to live of these records is over. Members keep those that they have.
     void expire(long first, long to, DeliveryLimits limits) {
         forEach(first, to, DeliveryStatus::isWaiting, run -> kill(run, DeadReason.EXPIRED, "", limits));
+    }
+
+    /// The topic's retention is over for the records before `to`. Members keep those that they have.
+    public void expireByRetention(long to, DeliveryLimits limits) {
+        if (to <= runs.start()) return;
+        extendTo(to);
+        forEach(runs.start(), to, DeliveryStatus::isWaiting, run -> kill(run, DeadReason.EXPIRED, PAST_RETENTION, limits));
     }
 
     /// The first records that have to be written to the dead-letter topic, in order.

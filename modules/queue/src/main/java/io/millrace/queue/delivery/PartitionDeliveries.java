@@ -202,6 +202,14 @@ public final class PartitionDeliveries {
                         && current(key, partition, stored).hasFinished());
     }
 
+    /// See [OverdueRecords#pass].
+    ///
+    /// @param partition is led by this node
+    public void passOverdue(
+            SharePartition key, Partition partition, SummaryResult.Found stored, long overdueEnd, long expiredEnd) {
+        if (!isDraining) current(key, partition, stored).passOverdue(overdueEnd, expiredEnd);
+    }
+
     /// Counting must not decide where the group begins.
     private DeliveryCounts countForNewGroup(SharePartition key, Partition partition) {
         if (!settings().of(key.group(), partition.topic()).beginsWithFirstRecord()) return DeliveryCounts.NONE;

@@ -37,6 +37,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     private final LockShares locks;
     private final StallMonitor stalls;
     private final SplitWait splits;
+    private final OverdueRecords overdue;
 
     /// Null until the stored state is read.
     private @Nullable LoadedSharePartition state;
@@ -71,6 +72,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         this.context = loop.context();
         this.onIdle = onIdle;
         this.waiting = new WaitingFetches(source, this::onPartitionChanged);
+        this.overdue = new OverdueRecords(source, this::onChanged);
         this.locks = new LockShares(source);
         this.splits = new SplitWait(source, this::onFree);
         this.stalls = new StallMonitor(source, splits, loop.metrics());
@@ -356,6 +358,13 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         state.skipGaps(source);
         passChangesOn();
         return state.writer().isIdle() && source.endsBy(state.records().startOffset());
+    }
+
+    /// See [OverdueRecords#pass]. The first call only reads the state.
+    void passOverdue(long overdueEnd, long expiredEnd) {
+        keepUntilMs = context.nowMs() + KEEP_MS;
+        if (state == null) load();
+        if (state != null && refusal == Errors.NONE) overdue.pass(state, overdueEnd, expiredEnd);
     }
 
     /// Whether the state in memory is older than a reset of the group's offsets.

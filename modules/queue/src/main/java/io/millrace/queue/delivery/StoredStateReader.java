@@ -2,9 +2,12 @@ package io.millrace.queue.delivery;
 
 import static io.millrace.model.NameText.shellWord;
 
+import io.millrace.config.GroupSettings;
+import io.millrace.config.ResumePoints;
 import io.millrace.coordinator.delivery.InFlightRecords;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateStore.ReadResult;
 import io.millrace.replica.Partition;
@@ -85,11 +88,22 @@ final class StoredStateReader {
                     new InFlightRecords(state, context.now()),
                     state.epoch(),
                     state.progress().skippedEnd()));
+        long resumed = resumeOffset();
+        if (resumed > partition.logStartOffset())
+            return Promise.completed(new Result.Found(new InFlightRecords(resumed), state.epoch(), 0));
         return firstOffset().flatMap(offset -> {
             if (offset == UNKNOWN) return retry();
             logOlderRecords(offset);
             return Promise.completed(new Result.Found(new InFlightRecords(offset), state.epoch(), offset));
         });
+    }
+
+    /// A group that would begin with the first record leaves out what a deleted queue of its name has finished.
+    private long resumeOffset() {
+        if (!settings.beginsWithFirstRecord()) return 0;
+        var text = shard.image().config(ConfigResource.group(key.group())).get(GroupSettings.QUEUE_RESUME.name());
+        return Math.min(
+                ResumePoints.parse(text).offset(key.topicId().toString(), key.partition()), partition.highWatermark());
     }
 
     /// Users of other queues expect that a new group gets what is in the topic already.
