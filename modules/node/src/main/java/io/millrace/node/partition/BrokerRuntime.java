@@ -5,6 +5,7 @@ import io.millrace.broker.BrokerContext;
 import io.millrace.broker.KafkaFrameHandler;
 import io.millrace.broker.SaslFrameHandler;
 import io.millrace.broker.group.GroupCoordinator;
+import io.millrace.broker.group.QueueTopicRecorder;
 import io.millrace.broker.security.ExpiredTokenDeletion;
 import io.millrace.broker.security.OwnerGroups;
 import io.millrace.broker.txn.TransactionCoordinator;
@@ -22,6 +23,7 @@ import io.millrace.net.FrameHandler;
 import io.millrace.net.Loop;
 import io.millrace.queue.delay.DelayRuntime;
 import io.millrace.queue.delivery.ShareDeliveries;
+import io.millrace.queue.retention.JobRetention;
 import io.millrace.queue.sharestate.DeadLetterScans;
 import io.millrace.queue.sharestate.ShareCoordinator;
 import io.millrace.quorum.HealthContext;
@@ -161,6 +163,10 @@ public record BrokerRuntime(
         var handler = new KafkaFrameHandler(apis, shards, context.clock(), context.metrics());
         shards.setLocalClient(handler::localClient);
         var deadLetterScans = new PerShard<>(shards, shard -> new DeadLetterScans(shard, shards, context, quorum));
+        var jobRetention = new PerShard<>(
+                shards,
+                shard -> new JobRetention(
+                        shard, shares.stateStore(), apis.shareDeliveries().of(shard)));
         PartitionTasks.followMetadata(shards, quorum, (shard, before) -> {
             apis.onMetadataUpdate(shard, before);
             groups.onMetadataUpdate(shard, before);
@@ -170,7 +176,9 @@ public record BrokerRuntime(
             if (tiering != null) tiering.onMetadataUpdate(shard, before);
             links.onMetadataUpdate(shard, before);
             deadLetterScans.of(shard).onMetadataUpdate(before);
+            jobRetention.of(shard).onMetadataUpdate();
         });
+        for (var shard : shards.all()) QueueTopicRecorder.start(shard, groups, quorum, context.clock());
         PartitionTasks.startRetention(shards, config.retentionCheckInterval());
         PartitionTasks.startIdleFlush(shards);
         quorum.peers().watchLoops(loops);

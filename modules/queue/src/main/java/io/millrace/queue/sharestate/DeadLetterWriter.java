@@ -322,10 +322,16 @@ final class DeadLetterWriter implements DeadLetters {
             return topics.deletesConsumedRecords(owner.image(), source.topic());
         }
 
+        /// Whether retention only waits for some of these dead letters.
+        private boolean isPastRetention() {
+            var jobs = source.deletions().jobs();
+            return !jobs.queues().isEmpty() && dead.firstKey() < Math.max(jobs.overdueEnd(), jobs.expiredEnd());
+        }
+
         /// The dead letters keep the offsets of their records. A record that was sent back to the group alone is
         /// always copied, because no client can read it at its source.
         private RecordRangeReader.Mapping toDeadLetters() {
-            boolean isCopied = topics.copiesRecords(owner.image(), id.group()) || isDeletedWhenConsumed();
+            boolean isCopied = topics.copiesRecords(owner.image(), id.group()) || isDeletedWhenConsumed() || isPastRetention();
             long nowMs = clock.wallMs();
             return (batch, record) -> {
                 if (!batch.isAddressed())
