@@ -7,7 +7,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A node restarts between the first job and the creation of its queue, so nobody knows who has read the topic.
+/// An unfinished job stays and a finished job goes, on topics that the queues do not have for themselves. A node
+/// restarts between the first job and the creation of some queues, so nobody knows who has read their topics.
 @Tag("full")
 @Tag("queues")
 @MillraceOnly("Kafka has no queues")
@@ -19,32 +20,58 @@ class QueueRestartScenario {
     void theDefaultRetentionDeletesNoJobs() {
         var settings = Map.of("auto.create.topics.enable", "true", "log.retention.check.interval.ms", "200");
         try (var node = BrokerProcess.start(settings)) {
-            for (var topic : List.of("jobs", "repaired", "plain")) node.run("produce", topic, "a", "b", "c");
+            for (var topic : List.of("jobs", "repaired", "plain", "orders", "timed"))
+                node.run("produce", topic, "a", "b", "c", "--header", "region=eu");
+            node.run("produce", "orders", "hidden", "--header", "region=us");
+            for (var region : List.of("eu", "asia")) {
+                node.run("topic", "view", "create", region, "--from", "orders", "--where", "region = '" + region + "'");
+                node.run("queue", "create", region, "--topic", region);
+            }
+            node.run("topic", "view", "create", "late", "--from", "timed", "--where", "region = 'eu'");
+            node.run("queue", "create", "late", "--topic", "late");
+            node.run("produce", "timed", "hidden", "--header", "region=us");
+            node.run("config", "set", "errors.deadletterqueue.copy.record.enable=false", "--group", "late");
+            // as an earlier release has created it
+            node.run("config", "unset", "share.queue.topics", "--group", "eu");
+            Await.until(
+                    "the topic of the queue is recorded",
+                    () -> node.run("config", "get", "share.queue.topics", "--group", "eu").equals(List.of("eu")));
             node.terminate();
             node.restart();
             var api = HttpApi.of(node);
-
             api.expect(201, "POST", "queues", "{\"name\": \"jobs\", \"num_partitions\": 3}");
             api.expect(201, "POST", "queues", "{\"name\": \"repaired\", \"topic\": \"repaired\"}");
             api.expect(200, "POST", "queues", "{\"name\": \"repaired\", \"num_partitions\": 3}");
+
+            node.run("config", "set", "retention.ms=1ms", "--topic", "timed", "--allow-loss");
             node.run("config", "set", "log.retention.ms=1ms", "--broker", "default", "--allow-loss");
             awaitEmpty(api, "plain");
             // a second round of the retention proves that the first has seen all topics
             node.run("produce", "plain", "d");
             awaitEmpty(api, "plain");
+            awaitEmpty(api, "timed");
+            assertEquals(JOBS, node.values("dlq.late").stream().sorted().toList());
+            assertEquals(0, api.get("queues/late").get("deleted_unread").asInt());
 
+            node.terminate();
+            node.restart();
+            node.run("produce", "plain", "e");
+            awaitEmpty(api, "plain");
+            Await.until("the queue is named", () -> node.run("topic", "describe", "orders", "--json").toString().contains("\"group\":\"eu\""));
+            assertEquals(JOBS, work(api, "eu"));
+            assertEquals(JOBS, work(api, "jobs"));
             for (var queue : List.of("jobs", "repaired")) {
-                assertEquals(JOBS, work(api, queue));
                 node.run("produce", queue, "later", "--delay", "1h");
                 var described = api.get("queues/" + queue);
                 assertEquals(1, described.get("delayed").asInt());
                 assertEquals(3, described.get("partitions").size());
             }
-
-            // what the warning advises
-            node.run("config", "set", "retention.consumers=jobs", "--topic", "jobs", "--allow-loss");
             awaitEmpty(api, "jobs");
+            // the queue asia has no workers, but no jobs either
+            awaitEmpty(api, "orders");
             assertEquals(JOBS, node.values("repaired").stream().sorted().toList());
+            node.run("queue", "delete", "repaired", "--yes", "--allow-loss");
+            awaitEmpty(api, "repaired");
         }
     }
 

@@ -16,15 +16,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
@@ -42,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QueueSafetyScenario {
 
     private static final String OPEN = "127.0.0.1:" + Ports.free();
+    private static final String WITH_LOGIN = "127.0.0.1:" + Ports.free();
     private static ChildProcess node;
     private static HttpApi root;
     private static HttpApi acme;
@@ -51,12 +58,12 @@ class QueueSafetyScenario {
     static void start(@TempDir Path directory) throws Exception {
         int httpPort = Ports.free();
         var settings = """
-                listeners=PLAINTEXT://%s,SASL_PLAINTEXT://127.0.0.1:%d
+                listeners=PLAINTEXT://%s,SASL_PLAINTEXT://%s
                 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
                 super.users=User:ANONYMOUS;User:root
                 http.listen=127.0.0.1:%d
                 log.dirs=%s
-                """.formatted(OPEN, Ports.free(), httpPort, directory.resolve("data"));
+                """.formatted(OPEN, WITH_LOGIN, httpPort, directory.resolve("data"));
         node = Millrace.start(directory, settings, "");
         var http = new HttpApi(path -> URI.create("http://127.0.0.1:" + httpPort + path), Map.of());
         for (var user : List.of("root", "acme --prefix acme.", "beta --prefix beta.")) run("user create " + user);
@@ -270,11 +277,11 @@ class QueueSafetyScenario {
         var created = post(root, 201, "queues", queue);
         var config = root.get("topics/stock").get("config");
         assertEquals("", config.get("retention.consumers").asText());
-        assertEquals("-1", config.get("retention.ms").asText());
+        assertFalse(config.has("retention.ms"), config::toString);
         assertEquals("-1", config.get("retention.bytes").asText());
         assertEquals(2, created.get("partitions").size());
         assertTrue(created.get("warnings").toString().contains("may have read"), created.toString());
-        assertEquals(created.get("warnings"), root.get("queues/stock").get("warnings"));
+        assertFalse(root.get("queues/stock").has("warnings"));
         assertEquals(3_600_000, created.at("/settings/ttl_ms").asLong());
 
         post(
@@ -291,8 +298,9 @@ class QueueSafetyScenario {
         run("queue purge stock --yes");
         assertEquals(0, root.get("queues/stock").get("delayed").asInt());
         assertEquals(0, root.get("queues/stock").get("ready").asInt());
-        assertTrue(notes("queue delete stock --yes").contains("topic delete stock"));
-        assertTrue(notes("queue create stock").contains("delivered again"));
+        assertTrue(run("queue delete stock --yes").contains("kept topic stock"));
+        assertFalse(notes("queue create stock").contains("delivered again"));
+        assertEquals(0, root.get("queues/stock").get("ready").asInt());
         assertEquals("", run("config get retention.consumers --topic stock").strip());
         assertEquals(1, root.get("topics/stock/messages").get("messages").size());
     }
@@ -320,18 +328,16 @@ class QueueSafetyScenario {
             assertEquals(
                     config.get("retention.consumers"),
                     root.get("topics/" + name).at("/config/retention.consumers"));
-            assertEquals(
-                    "-1", root.get("topics/" + name).at("/config/retention.ms").asText());
+            assertFalse(root.get("topics/" + name).get("config").has("retention.ms"));
         }
     }
 
     @Test
-    void aRetentionThatDeletesUnfinishedJobsIsReportedUntilTheQueueIsCompleted(@TempDir Path directory)
-            throws Exception {
+    void aQueueOnTheTopicOfItsNameCanBeCompleted(@TempDir Path directory) throws Exception {
         write("carts", "a", "");
         root.get("topics/carts/messages");
         run("queue create carts --topic carts");
-        assertTrue(run("queue describe carts").contains("has not finished; to keep them"));
+        assertFalse(root.get("queues/carts").has("warnings"));
 
         run("acl allow beta read topic carts --group carts");
         run("acl allow beta describe-configs group carts");
@@ -339,13 +345,51 @@ class QueueSafetyScenario {
         assertTrue(post(beta, 200, "queues", "{'name': 'carts'}").toString().contains("let an administrator"));
 
         run("apply -f " + Files.writeString(directory.resolve("c.yaml"), "queues: [{name: carts}]"));
-        assertFalse(run("queue describe carts").contains("has not finished"));
         assertEquals(
                 "",
                 root.get("topics/carts")
                         .get("config")
                         .get("retention.consumers")
                         .asText());
+    }
+
+    @Test
+    void aNewQueueOfTheSameNameRunsNoFinishedJobAgain() {
+        run("topic create returns --partitions 1");
+        run("queue create returns --topic returns");
+        for (var job : List.of("finished", "open")) write("returns", job, "");
+        assertEquals(
+                "finished", run("consume returns --share-group returns --max 1").strip());
+        run("queue delete returns --yes");
+        assertTrue(notes("queue create returns --topic returns").contains("reset-offsets"));
+        assertEquals(1, root.get("queues/returns").get("ready").asInt());
+
+        // a worker is there before the creation
+        run("queue delete returns --yes");
+        run("config set share.auto.offset.reset=earliest --group returns");
+        assertEquals("open", work("returns"));
+    }
+
+    @Test
+    void onlyAReaderOfATopicCanKeepItsRecords() {
+        run("topic create ledger");
+        run("acl allow acme describe topic ledger");
+        var group = new ConfigResource(ConfigResource.Type.GROUP, "acme.ledger");
+        var keep = Map.<ConfigResource, Collection<AlterConfigOp>>of(
+                group,
+                List.of(new AlterConfigOp(
+                        new ConfigEntry("share.queue.topics", "ledger"), AlterConfigOp.OpType.APPEND)));
+        try (var admin = Admin.create(AccessScenario.login(WITH_LOGIN, "SCRAM-SHA-512", "acme", "a-secret"))) {
+            var refused = admin.incrementalAlterConfigs(keep).all();
+            assertInstanceOf(
+                    TopicAuthorizationException.class,
+                    assertThrows(ExecutionException.class, refused::get).getCause());
+        }
+        run("acl allow acme read topic ledger");
+        post(acme, 201, "queues", "{'name': 'acme.ledger', 'topic': 'ledger'}");
+        assertEquals(
+                "ledger",
+                run("config get share.queue.topics --group acme.ledger").strip());
     }
 
     @Test

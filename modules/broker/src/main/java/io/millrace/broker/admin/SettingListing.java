@@ -107,7 +107,8 @@ final class SettingListing {
         return isDerived || Objects.equals(value, safeValue) ? Exposure.IMPLIED : Exposure.PLAIN;
     }
 
-    /// The value by which a stored setting keeps fsync, or a queue's jobs or dead letters; null for other settings.
+    /// The value by which a stored setting keeps fsync, or a queue's jobs or dead letters; null for other
+    /// settings.
     private @Nullable String safeValueOf(
             ClusterImage image, String topic, Map<String, String> stored, ConfigKey<?> key) {
         var value = stored.get(key.name());
@@ -127,7 +128,8 @@ final class SettingListing {
                 || key.parser().parse(stored.getOrDefault(key.name(), "")).contains(name);
     }
 
-    /// A dead-letter topic that Millrace has created has the default name, and a size limit that allows for headers.
+    /// A dead-letter topic that Millrace has created has the default name, and a size limit that allows for
+    /// headers.
     private boolean isOfDeadLetters(ClusterImage image, String topic, ConfigValues stored) {
         return stored.isSet(TopicSettings.DEAD_LETTER_QUEUE.name())
                 && stored.isSet(TopicSettings.MAX_MESSAGE_BYTES.name())
@@ -135,14 +137,17 @@ final class SettingListing {
                         .isPresent();
     }
 
-    /// A queue's own topic names a share group of the same name as its consumer, or has all settings of
-    /// [TopicSettings#ofQueue]. A manifest may change their values, but not the settings of that group.
+    /// A queue's own topic names a share group of the same name as its consumer, has an empty list of them,
+    /// or has all settings of [TopicSettings#ofQueue].
+    /// A manifest may change their values, but not the settings of that group.
     private static boolean isOfQueue(ClusterImage image, String topic, ConfigValues stored) {
         var group = image.config(new ConfigResource(ConfigResource.Kind.GROUP, topic));
         boolean hasShareGroup = group.keySet().stream().anyMatch(name -> name.startsWith("share."));
         var policy = image.ownPolicy(topic);
         var consumers = policy.consumers();
-        if (!NAMES_OF_QUEUES.stream().allMatch(stored::isSet)) return hasShareGroup && consumers.contains(topic);
+        if (!NAMES_OF_QUEUES.stream().allMatch(stored::isSet)) return hasShareGroup
+                    && (consumers.contains(topic)
+                            || (consumers.isEmpty() && OF_QUEUES.stream().allMatch(key -> stored.isSet(key.name()))));
         if (hasShareGroup) return true;
         return policy.allowsDelays() && (consumers.isEmpty() || consumers.contains(topic));
     }

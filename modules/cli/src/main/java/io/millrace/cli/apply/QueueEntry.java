@@ -10,7 +10,6 @@ import io.millrace.client.queue.NewQueue;
 import io.millrace.client.queue.QueueChanges;
 import io.millrace.client.queue.QueueCreation;
 import io.millrace.client.queue.QueueQueries;
-import io.millrace.client.queue.QueueRetention;
 import io.millrace.client.queue.QueueSettings;
 import io.millrace.client.queue.TakeOverTopic;
 import io.millrace.client.topic.CreateTopics;
@@ -133,8 +132,6 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
                 creation.steps().stream().map(step -> withConfig(step, readers)).toList();
         var warnings = new ArrayList<>(creation.warnings());
         if (steps.stream().anyMatch(CreateTopics.class::isInstance)) warnings.addAll(topic.creationWarnings());
-        // the entry follows that advice already
-        if (topic.namesConsumers()) warnings.removeIf(QueueRetention.growthWarning(wanted.name())::equals);
         return new Plan(steps, warnings);
     }
 
@@ -157,6 +154,7 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
         var own = keepsFinishedJobs ? topic : topic.keptFor(readers);
         Map<String, @Nullable String> config = new TreeMap<String, @Nullable String>(own.config());
         ofCreation.forEach(config::putIfAbsent);
+        if (!keepsFinishedJobs) TopicSettings.WITHOUT_RETENTION.forEach(config::putIfAbsent);
         return config;
     }
 

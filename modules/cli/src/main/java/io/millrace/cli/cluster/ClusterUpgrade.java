@@ -58,7 +58,8 @@ final class ClusterUpgrade extends AdminCommand {
             "topics can get more partitions while every key stays in order, and can declare their partitioner",
             "a grown topic can choose which groups wait, and stopped groups read a re-created topic from its start",
             "voters that return from a snapshot never take the newer backups in an object store for old ones; "
-                    + "access control can be turned on without a restart; queues can be paused");
+                    + "access control can be turned on without a restart; "
+                    + "queues can be paused, and retention waits for their unfinished jobs");
 
     private static final int UNCLEAN_ELECTIONS_LEVEL = 17;
 

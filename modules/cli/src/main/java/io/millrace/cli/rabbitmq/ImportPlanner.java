@@ -176,7 +176,7 @@ final class ImportPlanner {
         differs(
                 "exchanges",
                 "",
-                "their topics keep records for retention.ms, whether the queues have finished them or not");
+                "their topics keep finished messages too, for retention.ms");
         differs(
                 "exchanges",
                 "",

@@ -11,17 +11,20 @@ import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.client.topic.OffsetLookup;
+import io.millrace.config.GroupSettings;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Creates the group of a queue, with an offset in each partition of a topic that has none. That is the start
-/// of the log, since records before it would count as deleted unread.
+/// of the log, since records before it would count as deleted unread, or else where a deleted queue of its name
+/// has stopped.
 ///
 /// @param plannedPartitions how many partitions earlier steps give the topic; 0 if they do not change it
 record BeginReading(String queue, String topic, int plannedPartitions) implements Step {
@@ -76,6 +79,7 @@ record BeginReading(String queue, String topic, int plannedPartitions) implement
         try {
             var offsets = found.offsets(kafka, OffsetLookup.EARLIEST);
             offsets.keySet().removeAll(begun);
+            resume(kafka, found, offsets);
             SetOffsets.ofShareGroup(queue, topic, offsets).run(kafka);
             return Errors.NONE;
         } catch (ClientException e) {
@@ -85,5 +89,17 @@ record BeginReading(String queue, String topic, int plannedPartitions) implement
             // workers have created the group, and begin at the first record because of its settings
             return code == Errors.NON_EMPTY_GROUP ? Errors.NONE : code;
         }
+    }
+
+    /// Moves the offsets past what a deleted queue has finished, but not past the end of a log that has lost
+    /// records.
+    private void resume(RequestSender kafka, QueueTopic found, Map<Integer, Long> offsets)
+            throws IOException, InterruptedException {
+        var points = RememberProgress.stored(ResourceConfig.ofGroup(kafka, queue, GroupSettings.QUEUE_RESUME));
+        var id = found.id().toString();
+        if (!points.byTopic().containsKey(id)) return;
+        var ends = found.offsets(kafka, OffsetLookup.LATEST);
+        offsets.replaceAll((partition, first) ->
+                Math.max(first, Math.min(points.offset(id, partition), ends.getOrDefault(partition, first))));
     }
 }

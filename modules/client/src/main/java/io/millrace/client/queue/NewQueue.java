@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// @param topic      an existing topic or view to read; null for a new topic with the name of the queue
 /// @param partitions of the new topic; null for the cluster's default
 /// @param replicas   likewise
-/// @param keepsFinishedJobs whether the new topic is to keep them, even if it has no other readers
+/// @param keepsFinishedJobs whether the new topic is to leave them to its retention, even without other readers
 public record NewQueue(
         String name,
         @Nullable String topic,

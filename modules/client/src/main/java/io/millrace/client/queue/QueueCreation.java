@@ -8,6 +8,7 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.alter.KeySearch;
 import io.millrace.client.config.ChangeSettings;
 import io.millrace.client.plan.Plan;
+import io.millrace.client.queue.QueueRetention.Keeping;
 import io.millrace.client.queue.QueueSource.Claim;
 import io.millrace.client.topic.AddPartitions;
 import io.millrace.client.topic.CreateTopics;
@@ -26,13 +27,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Creates a queue: the settings of its group, its topic, its dead-letter topic, and the group itself.
 ///
-/// The settings come before the topic, so that a worker that waits for the topic skips nothing. The plan leaves out
-/// what exists, so a repeated creation completes the queue. An instance is the state from which the plan follows.
+/// The settings come before the topic, so that a worker that waits for the topic skips nothing. The plan leaves
+/// out what exists, so a repeated creation completes the queue. An instance is the state from which the plan
+/// follows.
 public final class QueueCreation {
 
     /// Records of aborted transactions, such as those of a failed redrive, are no jobs.
@@ -45,8 +48,8 @@ public final class QueueCreation {
     /// Without a pause, a short failure of something that the workers need would use up all retries.
     static final long BACKOFF_MS = 1_000;
 
-    /// A node takes a moment to learn of the topic that another client has created. After these attempts that is an
-    /// error.
+    /// A node takes a moment to learn of the topic that another client has created. After these attempts that is
+    /// an error.
     private static final int MAX_ATTEMPTS = 100;
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
@@ -63,6 +66,7 @@ public final class QueueCreation {
     private final boolean isDeadLetterTopicAutomatic;
     private final boolean mayAddPartitions;
     private final int plannedPartitions;
+    private final Keeping keeping;
 
     private QueueCreation(RequestSender kafka, NewQueue wanted, Plan earlier) throws IOException, InterruptedException {
         var name = wanted.name();
@@ -79,6 +83,7 @@ public final class QueueCreation {
         if (!wanted.settings().equals(QueueSettings.NONE)) parts.config().requireKnown(kafka);
         QueueLimits.check(kafka, parts.config(), wanted.settings());
         this.source = QueueSource.find(kafka, parts, wanted, topicsOf(earlier));
+        this.keeping = Keeping.in(kafka);
         this.deadLetters = DeadLetterTopic.find(kafka, parts);
         this.isDeadLetterTopicAutomatic = DeadLetterTopic.isCreatedByCluster(kafka);
         this.mayAddPartitions = source.claim() == Claim.TAKE_OVER
@@ -149,7 +154,7 @@ public final class QueueCreation {
         boolean hasBegun = begun != null
                 && (begun.containsAll(source.topic().leaders().keySet())
                         || !parts.workers().isEmpty());
-        var group = isNew() ? Plan.of(ChangeSettings.ofGroup(wanted.name(), groupConfig())) : Plan.of();
+        var group = isNew() ? Plan.of(ChangeSettings.ofGroup(wanted.name(), groupConfig())) : recording();
         // the settings of a deleted group stay, but its pause was not meant for this queue
         if (parts.group() == null && Boolean.TRUE.equals(parts.isPaused()))
             group = group.then(Plan.of(new QueuePause(wanted.name(), false)));
@@ -158,10 +163,32 @@ public final class QueueCreation {
         boolean isTopicFirst = source.claim() == Claim.SHARE || source.claim() == Claim.READ;
         return (isTopicFirst ? topic.then(group) : group.then(topic))
                 .then(deadLetters.creation(wanted, source.maxBytes(), isDeadLetterTopicAutomatic))
-                .then(
-                        hasBegun
-                                ? Plan.of()
-                                : Plan.of(new BeginReading(wanted.name(), wanted.topicName(), plannedPartitions)));
+                .then(hasBegun ? Plan.of() : beginning());
+    }
+
+    /// A share group with Kafka's isolation level of a queue counts as created, but the nodes do not keep its
+    /// jobs.
+    private Plan recording() {
+        var config = parts.config();
+        return keeping == Keeping.KEPT && config.isKnown() && !GroupSettings.isQueue(config.ownNames())
+                ? config.change(Map.of(GroupSettings.QUEUE_TOPICS.name(), String.join(",", parts.topics())))
+                : Plan.of();
+    }
+
+    private Plan beginning() {
+        var step = new BeginReading(wanted.name(), wanted.topicName(), plannedPartitions);
+        if (!resumes()) return Plan.of(step);
+        var warning = ("the queue begins at the first job that the deleted queue of this name has not finished; to begin"
+                        + " with the first record instead, type: millrace group reset-offsets %s --to earliest --execute")
+                .formatted(shellWord(wanted.name()));
+        return new Plan(List.of(step), List.of(warning));
+    }
+
+    /// Whether a deleted queue of this name has left its progress in the topic.
+    private boolean resumes() {
+        return RememberProgress.stored(parts.config())
+                .byTopic()
+                .containsKey(source.topic().id().toString());
     }
 
     private static Map<String, TopicSpec> topicsOf(Plan plan) {
@@ -217,10 +244,15 @@ public final class QueueCreation {
         var own = parts.config().ownNames().contains(backoff) ? parts.config().text(GroupSettings.SHARE_BACKOFF) : null;
         config.put(backoff, own == null ? Long.toString(backoffMs) : own);
         config.putAll(wanted.settings().groupConfig(parts.config()));
+        if (keeping == Keeping.KEPT) {
+            var topics = new TreeSet<>(parts.topics());
+            topics.add(wanted.topicName());
+            config.put(GroupSettings.QUEUE_TOPICS.name(), String.join(",", topics));
+        }
         return config;
     }
 
-    /// Who else has read the topic decides only whether it keeps finished jobs.
+    /// Who else has read the topic decides only whether finished jobs go at once, or with its retention.
     private Plan ownTopic() throws ClientException {
         var name = wanted.name();
         var config = wanted.settings().topicConfig();
@@ -228,9 +260,8 @@ public final class QueueCreation {
         if (source.exists() && !isClaimed)
             return source.config().change(config).then(partitions()).then(new Plan(List.of(), warningsOfOwnTopic()));
         boolean keepsFinishedJobs = wanted.keepsFinishedJobs() || source.claim() == Claim.SHARE;
-        config.putAll(QueueRetention.settings(name, keepsFinishedJobs));
+        config.putAll(QueueRetention.settings(name, keepsFinishedJobs, keeping));
         var warnings = new ArrayList<String>();
-        if (keepsFinishedJobs) warnings.add(QueueRetention.growthWarning(name));
         if (!source.exists()) {
             var topic = new TopicSpec(name, wanted.partitions(), wanted.replicas(), config);
             return new Plan(List.of(new CreateTopics(topic)), warnings);
@@ -249,16 +280,24 @@ public final class QueueCreation {
     /// For an existing topic whose retention stays as it is.
     private List<String> warningsOfOwnTopic() {
         var name = wanted.name();
-        var warnings = new ArrayList<>(source.warnings(name));
+        var warnings = new ArrayList<>(retentionWarnings());
         if (source.claim() == Claim.READ && !QueueRetention.isChosen(source.config()))
             warnings.add("you may not change the settings of topic %s; let an administrator repeat this creation"
                     .formatted(name));
-        if (!parts.isConfigured() && QueueRetention.keepsFinishedJobs(name, source.config()))
+        // an earlier release has deleted that queue, and has not stored its progress
+        if (!parts.isConfigured()
+                && !resumes()
+                && QueueRetention.keepsFinishedJobs(name, source.config())
+                && source.config().ownNames().contains(TopicSettings.RETENTION.name()))
             warnings.add(
                     ("jobs that an earlier queue has finished in topic %1$s are delivered again; to skip all its jobs,"
                                     + " type: millrace queue purge %2$s")
                             .formatted(name, shellWord(name)));
         return warnings;
+    }
+
+    private List<String> retentionWarnings() {
+        return QueueRetention.warnings(wanted.name(), wanted.topicName(), source.config(), keeping);
     }
 
     /// Nobody has chosen the partitions of a topic that its first use has created, so they are no conflict.
@@ -283,7 +322,7 @@ public final class QueueCreation {
         boolean isIgnored = !consumers.isEmpty()
                 && !consumers.contains(wanted.name())
                 && !consumers.contains(TopicSettings.ALL_CONSUMERS);
-        var warnings = new ArrayList<>(source.warnings(wanted.name()));
+        var warnings = new ArrayList<>(retentionWarnings());
         if (isNew() && parts.begun().containsKey(wanted.topicName()))
             warnings.add("workers have begun already, perhaps after the first record; to go back, stop them and type:"
                     + " millrace group reset-offsets %s --to earliest --execute".formatted(shellWord(wanted.name())));

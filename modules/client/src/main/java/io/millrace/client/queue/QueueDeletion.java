@@ -11,6 +11,7 @@ import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
 import io.millrace.client.topic.DeleteTopics;
 import io.millrace.config.DeadLetterSettings;
+import io.millrace.config.GroupSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes a queue: the topics that it has for itself, and its group with the settings. Other topics stay, but no
-/// longer keep records for the queue.
+/// longer keep records for the queue. Only its [progress][RememberProgress] in them is left.
 ///
 /// The group is the last. Until then no finished record is delivered again, and a repeated deletion finds the rest.
 ///
@@ -47,13 +48,11 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
         }
         var own = parts.ownTopic(kafka);
         if (parts.ownsAlone(own) && parts.hasMade(own)) deleted.add(name);
-        var warnings = new ArrayList<String>();
-        if (QueueRetention.keepsFinishedJobs(name, own))
-            warnings.add(("topic %1$s stays for other readers, with the retention that the queue gave it, and a new"
-                            + " queue of this name would deliver its finished jobs again; if nobody needs them, type:"
-                            + " millrace topic delete %2$s")
-                    .formatted(name, shellWord(name)));
-        return of(parts, topics, DeleteTopics.find(kafka, deleted), warnings);
+        var remaining = new ArrayList<String>();
+        for (int i = 0; i < parts.topics().size(); i++)
+            if (parts.isConfigured() && !deleted.contains(topics.get(i).name()))
+                remaining.add(parts.topics().get(i));
+        return of(parts, topics, DeleteTopics.find(kafka, deleted), RememberProgress.plan(kafka, name, remaining));
     }
 
     /// A dead-letter topic that somebody has chosen may serve other applications, too.
@@ -68,10 +67,11 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
     }
 
     private static QueueDeletion of(
-            QueueParts parts, List<ResourceConfig> topics, DeleteTopics deletion, List<String> warnings) {
+            QueueParts parts, List<ResourceConfig> topics, DeleteTopics deletion, Plan remembering) {
         var deleted = deletion.topics();
         var name = parts.name();
         var steps = new ArrayList<Step>(List.of(new RequireNoWorkers(name)));
+        steps.addAll(remembering.steps());
         var kept = new TreeSet<String>();
         for (var topic : topics)
             if (!deleted.contains(topic.name())
@@ -80,9 +80,10 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
         if (!deleted.isEmpty()) steps.add(deletion);
         var defaults = new TreeMap<String, @Nullable String>();
         for (var setting : parts.config().ownNames()) defaults.put(setting, null);
+        defaults.remove(GroupSettings.QUEUE_RESUME.name());
         if (!defaults.isEmpty()) steps.add(ChangeSettings.ofGroup(name, defaults));
         if (parts.group() != null) steps.add(new DeleteGroup(name));
-        return new QueueDeletion(new Plan(steps, warnings), deleted, List.copyOf(kept));
+        return new QueueDeletion(new Plan(steps, remembering.warnings()), deleted, List.copyOf(kept));
     }
 
     /// A worker may join while the user is asked for confirmation.

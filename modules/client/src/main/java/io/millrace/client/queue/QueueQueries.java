@@ -6,6 +6,7 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.deadletter.DeadLetterCount;
 import io.millrace.client.deadletter.RedriveProgress;
+import io.millrace.client.queue.QueueRetention.Keeping;
 import io.millrace.client.topic.DelayedRecordQueries;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.TopicMetadata;
@@ -121,16 +122,18 @@ public final class QueueQueries {
         var partitions = partitions(parts);
         var counts = QueueCounts.of(partitions, countDelayed(topics), countDeadLetters(parts));
         return new QueueDescription(
-                name, parts.isPaused(), deadLetters.name(), settings, parts.workers(), partitions, counts, warnings(name, sources));
+                name, parts.isPaused(), deadLetters.name(), settings, parts.workers(), partitions, counts, warnings(parts, sources));
     }
 
-    private List<String> warnings(String queue, List<ResourceConfig> sources) throws IOException, InterruptedException {
+    /// @param sources have the records of the queue's topics, in their order
+    private List<String> warnings(QueueParts parts, List<ResourceConfig> sources)
+            throws IOException, InterruptedException {
+        if (!parts.config().isKnown()) return List.of();
+        var keeping = GroupSettings.isQueue(parts.config().ownNames()) ? Keeping.in(kafka) : Keeping.NO_QUEUE;
         var warnings = new LinkedHashSet<String>();
-        for (var source : sources) {
-            if (!source.isKnown()) continue;
-            var id = QueueTopic.find(kafka, source.name()).id();
-            warnings.addAll(QueueRetention.warnings(queue, source, FirstUse.hasCreated(id)));
-        }
+        for (int i = 0; i < sources.size(); i++)
+            if (sources.get(i).isKnown())
+                warnings.addAll(QueueRetention.warnings(parts.name(), parts.topics().get(i), sources.get(i), keeping));
         return List.copyOf(warnings);
     }
 

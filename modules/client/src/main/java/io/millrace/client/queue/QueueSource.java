@@ -92,11 +92,6 @@ record QueueSource(
                 && claim(kafka, parts, parts.ownTopic(kafka)) != Claim.NONE;
     }
 
-    /// See [QueueRetention#warnings].
-    List<String> warnings(String queue) {
-        return QueueRetention.warnings(queue, config, FirstUse.hasCreated(topic.id()));
-    }
-
     private static ResourceConfig configOf(RequestSender kafka, String topic, Map<String, TopicSpec> planned)
             throws IOException, InterruptedException {
         var spec = planned.get(topic);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.client.queue.QueueRetention.Keeping;
 import io.millrace.client.queue.QueueSource.Claim;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.wire.operation.OtherReadersOperation.Answer;
@@ -18,13 +19,17 @@ class QueueRetentionTest {
     private static final QueueParts JOBS = new QueueParts("jobs", null, Map.of(), ResourceConfig.NONE);
 
     private static ResourceConfig topic(boolean keepsFinishedJobs, Map<String, String> changes) {
-        var config = new HashMap<>(QueueRetention.settings("jobs", keepsFinishedJobs));
+        var config = new HashMap<>(QueueRetention.settings("jobs", keepsFinishedJobs, Keeping.KEPT));
         config.putAll(changes);
         return ResourceConfig.of(new TopicSpec("jobs", null, null, config));
     }
 
-    private static void assertWarns(String expected, ResourceConfig topic) {
-        var warnings = QueueRetention.warnings("jobs", topic, true);
+    private static List<String> warnings(ResourceConfig topic, Keeping keeping) {
+        return QueueRetention.warnings("jobs", "jobs", topic, keeping);
+    }
+
+    private static void assertWarns(String expected, ResourceConfig topic, Keeping keeping) {
+        var warnings = warnings(topic, keeping);
         assertEquals(1, warnings.size(), warnings::toString);
         assertTrue(warnings.getFirst().contains(expected), warnings::toString);
     }
@@ -48,23 +53,32 @@ class QueueRetentionTest {
         var topic = topic(true, Map.of());
         assertTrue(JOBS.hasMade(topic));
         assertFalse(JOBS.ownsAlone(topic));
-        assertWarns("grows without limit", topic);
+        assertEquals(List.of(), warnings(topic, Keeping.KEPT));
     }
 
     @Test
-    void everySettingThatDeletesUnfinishedJobsIsReported() {
-        assertEquals(List.of(), QueueRetention.warnings("jobs", topic(false, Map.of()), true));
-        assertWarns("has not finished", topic(false, Map.of("retention.ms", "1000")));
-        assertWarns("has not finished", topic(true, Map.of("retention.bytes", "1000")));
-        assertWarns("compaction", topic(false, Map.of("cleanup.policy", "compact", "retention.ms", "1000")));
+    void aTopicWithOtherReadersGetsTheDefaultRetentionOnceThatSparesUnfinishedJobs() {
+        assertFalse(QueueRetention.settings("jobs", true, Keeping.KEPT).containsKey("retention.ms"));
+        var earlier = QueueRetention.settings("jobs", true, Keeping.NOT_UPGRADED);
+        assertEquals("-1", earlier.get("retention.ms"));
+        assertTrue(JOBS.hasMade(topic(true, earlier)));
+        assertWarns("config unset retention.ms", topic(true, earlier), Keeping.KEPT);
     }
 
     @Test
-    void aRepeatedCreationIsAdvisedOnlyWhereItHelps() {
-        var plain = ResourceConfig.of(new TopicSpec("jobs", null, null, Map.of()));
-        assertWarns("queue create jobs", plain);
-        assertWarns("config set", topic(false, Map.of("retention.ms", "1000")));
-        assertTrue(QueueRetention.warnings("jobs", plain, false).getFirst().contains("config set"));
-        assertTrue(QueueRetention.warnings("audit", plain, true).getFirst().contains("config set"));
+    void aChosenRetentionIsReportedBecauseItMakesDeadLetters() {
+        assertEquals(List.of(), warnings(topic(false, Map.of()), Keeping.KEPT));
+        assertEquals(List.of(), warnings(topic(false, Map.of("cleanup.policy", "compact")), Keeping.KEPT));
+        assertWarns("exceed retention.ms=1000", topic(false, Map.of("retention.ms", "1000")), Keeping.KEPT);
+        assertWarns("exceed retention.bytes=1000", topic(true, Map.of("retention.bytes", "1000")), Keeping.KEPT);
+    }
+
+    @Test
+    void whatDeletesUnfinishedJobsIsReportedWithItsRemedy() {
+        for (var setting : List.of(Map.of("retention.ms", "1000"), Map.of("cleanup.policy", "compact"))) {
+            assertWarns("queue create jobs --topic jobs", topic(false, setting), Keeping.NO_QUEUE);
+            assertWarns("cluster upgrade", topic(false, setting), Keeping.NOT_UPGRADED);
+        }
+        assertEquals(List.of(), warnings(topic(false, Map.of()), Keeping.NOT_UPGRADED));
     }
 }
