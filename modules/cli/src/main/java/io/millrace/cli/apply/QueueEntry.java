@@ -132,6 +132,8 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
                 creation.steps().stream().map(step -> withConfig(step, readers)).toList();
         var warnings = new ArrayList<>(creation.warnings());
         if (steps.stream().anyMatch(CreateTopics.class::isInstance)) warnings.addAll(topic.creationWarnings());
+        // the entry says who needs the finished jobs
+        if (topic.namesConsumers()) warnings.removeIf(QueueCreation.otherReadersWarning(wanted.name())::equals);
         return new Plan(steps, warnings);
     }
 

@@ -269,12 +269,19 @@ public final class QueueCreation {
         if (wanted.replicas() != null)
             config.put(
                     TopicSettings.REPLICATION_FACTOR.name(), wanted.replicas().toString());
-        if (!keepsFinishedJobs)
+        if (keepsFinishedJobs)
+            warnings.add(otherReadersWarning(name));
+        else
             warnings.add(
                     "a client has used topic %s first; from now on it deletes the records that the queue has finished"
                             .formatted(name));
         var change = ChangeSettings.ofTopic(name, config);
         return partitions().then(new Plan(List.of(keepsFinishedJobs ? change : new TakeOverTopic(change)), warnings));
+    }
+
+    /// For a topic that a queue takes over without deleting its finished jobs at once.
+    public static String otherReadersWarning(String topic) {
+        return "other clients may have read topic %s, so finished jobs stay for its retention.ms".formatted(topic);
     }
 
     /// For an existing topic whose retention stays as it is.

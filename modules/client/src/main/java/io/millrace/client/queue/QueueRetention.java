@@ -39,7 +39,7 @@ final class QueueRetention {
     /// must have none while that would delete unfinished jobs.
     static Map<String, String> settings(String queue, boolean keepsFinishedJobs, Keeping keeping) {
         var settings = TopicSettings.ofQueue(keepsFinishedJobs ? "" : queue);
-        if (keepsFinishedJobs && keeping == Keeping.KEPT) settings.keySet().removeAll(LIMITS);
+        if (keepsFinishedJobs && keeping == Keeping.KEPT) settings.remove(TopicSettings.RETENTION.name());
         return settings;
     }
 
@@ -49,7 +49,7 @@ final class QueueRetention {
         return topic.name().equals(queue)
                 && topic.consumers().isEmpty()
                 && topic.policy().allowsDelays()
-                && topic.ownNames().containsAll(settings(queue, true, Keeping.KEPT).keySet());
+                && topic.ownNames().containsAll(List.of(TopicSettings.RETENTION_CONSUMERS.name(), TopicSettings.CLEANUP_POLICY.name()));
     }
 
     /// Whether somebody has set a retention or a cleanup policy for the topic.
@@ -70,7 +70,7 @@ final class QueueRetention {
         if (limits.isEmpty() && !topic.policy().isCompacted())
             return keeping == Keeping.KEPT && keepsFinishedJobs(queue, topic) && topic.ownNames().containsAll(LIMITS)
                     ? List.of(("topic %s keeps finished jobs for ever; to leave them to the default retention, type:"
-                                    + " millrace config unset retention.ms retention.bytes --topic %s")
+                                    + " millrace config unset retention.ms --topic %s")
                             .formatted(name, shellWord(name)))
                     : List.of();
         return switch (keeping) {
