@@ -18,12 +18,12 @@ import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// A worker of each kind on one queue. Each notes `JOB, delivery N` for every run of a job, and then accepts the job.
-/// Belongs to the thread of the test.
+/// A worker of each kind on one queue. Each notes `JOB, delivery N` for every run of a job, and then accepts the
+/// job. Belongs to the thread of the test.
 final class MixedWorkers implements AutoCloseable {
 
-    /// Further workers, separated by commas: programs that take the arguments `BOOTSTRAP GROUP TOPIC`, and print their
-    /// runs.
+    /// Further workers, separated by commas: programs that take the arguments `BOOTSTRAP GROUP TOPIC`, and print
+    /// their runs.
     private static final String FURTHER_PROGRAMS = System.getProperty("acceptance.workers", "");
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);

@@ -23,8 +23,8 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Workers of all kinds share one queue, under a quota, pauses and a retention of one second. Each job runs exactly
-/// once while nothing fails, and at least once while nodes and workers are killed.
+/// Workers of all kinds share one queue, under a quota, pauses and a retention of one second. Each job runs
+/// exactly once while nothing fails, and at least once while nodes and workers are killed.
 ///
 /// The seed chooses the jobs, their batches and partitions, the pauses, and the order of the kills.
 @Tag("full")

@@ -117,8 +117,8 @@ final class ShareGroupSync {
                 });
     }
 
-    /// A queue that moves here must not be resumed by that. Only changes at the source follow, so that the link does
-    /// not undo a pause or resumption in this cluster.
+    /// A queue that moves here must not be resumed by that. Only changes at the source follow, so that the link
+    /// does not undo a pause or resumption in this cluster.
     private Optional<ConfigCommand.ConfigEdit> followPause(String group, DescribeConfigsResult source) {
         if (source.errorCode() != Errors.NONE.code()) return Optional.empty();
         boolean isPaused = source.configs().stream()
