@@ -13,6 +13,8 @@ import io.millrace.client.queue.QueueCreation;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.queue.QueueSettings;
 import io.millrace.model.access.Operation;
+import java.util.LinkedHashSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,6 +84,9 @@ final class QueueCreate extends QueueCommand {
         if (json) {
             var tree = documents().description(queue);
             tree.put("created", result.isNew());
+            var warnings = new LinkedHashSet<>(result.warnings());
+            warnings.addAll(queue.warnings());
+            if (!warnings.isEmpty()) tree.put("warnings", List.copyOf(warnings));
             print(tree);
         } else {
             var existing = result.isChanged() ? "exists, completed: queue " : "exists, not changed: queue ";
