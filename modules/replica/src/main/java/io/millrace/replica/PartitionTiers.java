@@ -97,7 +97,9 @@ public final class PartitionTiers extends ReplicaTiers {
     public long compactionLimit() {
         boolean mayBeRolledBack =
                 log.producers().hasMarkers() && replication.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS);
-        return Math.min(mayBeRolledBack ? settledEnd : Long.MAX_VALUE, partition.deletions().jobs().limit());
+        return Math.min(
+                mayBeRolledBack ? settledEnd : Long.MAX_VALUE,
+                partition.deletions().jobs().limit());
     }
 
     /// Deletes the records before `offset`; those of a tiered partition once the controller has committed that.

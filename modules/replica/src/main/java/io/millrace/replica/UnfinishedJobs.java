@@ -111,7 +111,8 @@ public final class UnfinishedJobs {
 
     /// The end of the local segments that exceed these limits; 0 if there are none.
     private long localEnd(long retentionMs, long retentionBytes) {
-        long end = partition.tiers().local().firstRetainedOffset(retentionMs, retentionBytes, partition.highWatermark());
+        long end =
+                partition.tiers().local().firstRetainedOffset(retentionMs, retentionBytes, partition.highWatermark());
         return end > partition.log().startOffset() ? end : 0;
     }
 

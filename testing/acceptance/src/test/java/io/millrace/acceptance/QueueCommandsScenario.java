@@ -147,13 +147,16 @@ class QueueCommandsScenario {
         var worker = new HttpWorker(api, queue, queue);
         worker.write("held");
         var held = worker.receiveOne("");
-        assertShows("would pause queue Q", run(ExitCode.OK, "queue pause Q --dry-run").out());
+        assertShows(
+                "would pause queue Q",
+                run(ExitCode.OK, "queue pause Q --dry-run").out());
         assertEquals("false", json("queue describe Q").get("paused").toString());
 
         assertShows("paused queue Q", run(ExitCode.OK, "queue pause Q").out());
         worker.write("waiting");
         assertEquals(List.of(), worker.receive(1, 200, ""));
-        assertEquals("", run(ExitCode.OK, "consume Q --share-group Q --exec cat").out());
+        assertEquals(
+                "", run(ExitCode.OK, "consume Q --share-group Q --exec cat").out());
         worker.acknowledge(200, "renew", held, "");
         worker.acknowledge(200, "accept", held, "");
         awaitCounts(queue, "1 0 0 0 0");
@@ -167,8 +170,10 @@ class QueueCommandsScenario {
 
         run(ExitCode.OK, "queue create Q");
         run(ExitCode.OK, "queue alter Q --retries 2");
-        var file = Files.writeString(directory.resolve("file.yaml"), "queues: [{name: %s, retries: 3}]".formatted(queue));
-        CliRun.at(broker.bootstrap(), new byte[0], "apply", "-f", file.toString()).exits(ExitCode.OK);
+        var file =
+                Files.writeString(directory.resolve("file.yaml"), "queues: [{name: %s, retries: 3}]".formatted(queue));
+        CliRun.at(broker.bootstrap(), new byte[0], "apply", "-f", file.toString())
+                .exits(ExitCode.OK);
         assertEquals(3, api.get("queues/" + queue).at("/settings/retries").asInt());
         assertTrue(api.get("queues/" + queue).get("paused").asBoolean());
 

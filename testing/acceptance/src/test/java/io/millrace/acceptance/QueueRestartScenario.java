@@ -35,7 +35,8 @@ class QueueRestartScenario {
             node.run("config", "unset", "share.queue.topics", "--group", "eu");
             Await.until(
                     "the topic of the queue is recorded",
-                    () -> node.run("config", "get", "share.queue.topics", "--group", "eu").equals(List.of("eu")));
+                    () -> node.run("config", "get", "share.queue.topics", "--group", "eu")
+                            .equals(List.of("eu")));
             node.terminate();
             node.restart();
             var api = HttpApi.of(node);
@@ -57,7 +58,11 @@ class QueueRestartScenario {
             node.restart();
             node.run("produce", "plain", "e");
             awaitEmpty(api, "plain");
-            Await.until("the queue is named", () -> node.run("topic", "describe", "orders", "--json").toString().contains("\"group\":\"eu\""));
+            Await.until(
+                    "the queue is named",
+                    () -> node.run("topic", "describe", "orders", "--json")
+                            .toString()
+                            .contains("\"group\":\"eu\""));
             assertEquals(JOBS, work(api, "eu"));
             assertEquals(JOBS, work(api, "jobs"));
             for (var queue : List.of("jobs", "repaired")) {

@@ -145,7 +145,8 @@ final class SettingListing {
         boolean hasShareGroup = group.keySet().stream().anyMatch(name -> name.startsWith("share."));
         var policy = image.ownPolicy(topic);
         var consumers = policy.consumers();
-        if (!NAMES_OF_QUEUES.stream().allMatch(stored::isSet)) return hasShareGroup
+        if (!NAMES_OF_QUEUES.stream().allMatch(stored::isSet))
+            return hasShareGroup
                     && (consumers.contains(topic)
                             || (consumers.isEmpty() && OF_QUEUES.stream().allMatch(key -> stored.isSet(key.name()))));
         if (hasShareGroup) return true;

@@ -89,7 +89,8 @@ public final class QueueTopicRecorder {
 
     private void logRefusal(ControllerResponse response) {
         if (!(response instanceof ControllerResponse.ConfigsAltered(var results))) return;
-        var refused = results.stream().filter(each -> each.code() != Errors.NONE).findFirst();
+        var refused =
+                results.stream().filter(each -> each.code() != Errors.NONE).findFirst();
         if (refused.isPresent() && !isFailing)
             LOG.warn("the topics of a queue cannot be recorded, so retention may not wait for it: {}", refused.get());
         isFailing = refused.isPresent();
@@ -151,7 +152,8 @@ public final class QueueTopicRecorder {
         var text = image.config(ConfigResource.group(group)).get(setting);
         boolean isObsolete = text != null
                 && ResumePoints.parse(text).byTopic().keySet().stream()
-                        .noneMatch(id -> image.readableTopic(Uuid.fromString(id)).isPresent());
+                        .noneMatch(
+                                id -> image.readableTopic(Uuid.fromString(id)).isPresent());
         return isObsolete ? Optional.of(new ConfigEdit(setting, Op.DELETE, null)) : Optional.empty();
     }
 }

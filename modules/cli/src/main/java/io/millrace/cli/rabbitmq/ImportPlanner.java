@@ -173,10 +173,7 @@ final class ImportPlanner {
         if (definitions.queues().stream().anyMatch(queue -> queue.type().equals("quorum")))
             differs("queues", "", "former quorum queues ignore priorities, unless they get --priority");
         if (bindingsByQueue.isEmpty()) return;
-        differs(
-                "exchanges",
-                "",
-                "their topics keep finished messages too, for retention.ms");
+        differs("exchanges", "", "their topics keep finished messages too, for retention.ms");
         differs(
                 "exchanges",
                 "",

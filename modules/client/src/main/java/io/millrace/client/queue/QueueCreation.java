@@ -178,9 +178,10 @@ public final class QueueCreation {
     private Plan beginning() {
         var step = new BeginReading(wanted.name(), wanted.topicName(), plannedPartitions);
         if (!resumes()) return Plan.of(step);
-        var warning = ("the queue begins at the first job that the deleted queue of this name has not finished; to begin"
-                        + " with the first record instead, type: millrace group reset-offsets %s --to earliest --execute")
-                .formatted(shellWord(wanted.name()));
+        var warning =
+                ("the queue begins at the first job that the deleted queue of this name has not finished; to begin"
+                                + " with the first record instead, type: millrace group reset-offsets %s --to earliest --execute")
+                        .formatted(shellWord(wanted.name()));
         return new Plan(List.of(step), List.of(warning));
     }
 
@@ -269,8 +270,7 @@ public final class QueueCreation {
         if (wanted.replicas() != null)
             config.put(
                     TopicSettings.REPLICATION_FACTOR.name(), wanted.replicas().toString());
-        if (keepsFinishedJobs)
-            warnings.add(otherReadersWarning(name));
+        if (keepsFinishedJobs) warnings.add(otherReadersWarning(name));
         else
             warnings.add(
                     "a client has used topic %s first; from now on it deletes the records that the queue has finished"

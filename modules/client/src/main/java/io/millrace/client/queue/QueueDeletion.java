@@ -1,7 +1,5 @@
 package io.millrace.client.queue;
 
-import static io.millrace.model.NameText.shellWord;
-
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;

@@ -29,7 +29,8 @@ public record QueueDescription(
 
     QueueDescription withDelayed(@Nullable Long delayed) {
         var newCounts = QueueCounts.of(partitions, delayed, counts.dead());
-        return new QueueDescription(name, isPaused, deadLetterTopic, settings, workers, partitions, newCounts, warnings);
+        return new QueueDescription(
+                name, isPaused, deadLetterTopic, settings, workers, partitions, newCounts, warnings);
     }
 
     /// False if that is unknown.

@@ -13,7 +13,6 @@ import io.millrace.client.topic.TopicMetadata;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.ViewSettings;
-import io.millrace.wire.FirstUse;
 import io.millrace.wire.operation.OtherReadersOperation;
 import java.io.IOException;
 import java.time.Duration;
@@ -101,7 +100,14 @@ public final class QueueQueries {
             var counts = QueueCounts.of(partitions, null, countDeadLetters(parts));
             var deadLetters = parts.deadLetterTopic().orElse(null);
             var queue = new QueueDescription(
-                    name, parts.isPaused(), deadLetters, QueueSettings.NONE, parts.workers(), partitions, counts, List.of());
+                    name,
+                    parts.isPaused(),
+                    deadLetters,
+                    QueueSettings.NONE,
+                    parts.workers(),
+                    partitions,
+                    counts,
+                    List.of());
             return new Summary(queue, topics);
         } catch (ClientException | UnansweredException e) {
             LOG.debug("queue {} is not described", name, e);
@@ -122,7 +128,14 @@ public final class QueueQueries {
         var partitions = partitions(parts);
         var counts = QueueCounts.of(partitions, countDelayed(topics), countDeadLetters(parts));
         return new QueueDescription(
-                name, parts.isPaused(), deadLetters.name(), settings, parts.workers(), partitions, counts, warnings(parts, sources));
+                name,
+                parts.isPaused(),
+                deadLetters.name(),
+                settings,
+                parts.workers(),
+                partitions,
+                counts,
+                warnings(parts, sources));
     }
 
     /// @param sources have the records of the queue's topics, in their order
@@ -133,7 +146,8 @@ public final class QueueQueries {
         var warnings = new LinkedHashSet<String>();
         for (int i = 0; i < sources.size(); i++)
             if (sources.get(i).isKnown())
-                warnings.addAll(QueueRetention.warnings(parts.name(), parts.topics().get(i), sources.get(i), keeping));
+                warnings.addAll(
+                        QueueRetention.warnings(parts.name(), parts.topics().get(i), sources.get(i), keeping));
         return List.copyOf(warnings);
     }
 

@@ -49,7 +49,9 @@ final class QueueRetention {
         return topic.name().equals(queue)
                 && topic.consumers().isEmpty()
                 && topic.policy().allowsDelays()
-                && topic.ownNames().containsAll(List.of(TopicSettings.RETENTION_CONSUMERS.name(), TopicSettings.CLEANUP_POLICY.name()));
+                && topic.ownNames()
+                        .containsAll(
+                                List.of(TopicSettings.RETENTION_CONSUMERS.name(), TopicSettings.CLEANUP_POLICY.name()));
     }
 
     /// Whether somebody has set a retention or a cleanup policy for the topic.
@@ -68,7 +70,9 @@ final class QueueRetention {
                 .toList();
         var name = topic.name();
         if (limits.isEmpty() && !topic.policy().isCompacted())
-            return keeping == Keeping.KEPT && keepsFinishedJobs(queue, topic) && topic.ownNames().containsAll(LIMITS)
+            return keeping == Keeping.KEPT
+                            && keepsFinishedJobs(queue, topic)
+                            && topic.ownNames().containsAll(LIMITS)
                     ? List.of(("topic %s keeps finished jobs for ever; to leave them to the default retention, type:"
                                     + " millrace config unset retention.ms --topic %s")
                             .formatted(name, shellWord(name)))

@@ -71,7 +71,8 @@ record RememberProgress(String queue, List<String> topics) implements Step {
                 var start = committed.get(new TopicPartition(name, index));
                 offsets.add(start == null ? 0 : Math.max(0, start.offset()));
             }
-            if (offsets.stream().allMatch(offset -> offset == 0)) byTopic.remove(topic.id().toString());
+            if (offsets.stream().allMatch(offset -> offset == 0))
+                byTopic.remove(topic.id().toString());
             else byTopic.put(topic.id().toString(), offsets);
         }
         return new ResumePoints(byTopic).text();

@@ -360,7 +360,11 @@ public final class InFlightRecords {
     public void expireByRetention(long to, DeliveryLimits limits) {
         if (to <= runs.start()) return;
         extendTo(to);
-        forEach(runs.start(), to, DeliveryStatus::isWaiting, run -> kill(run, DeadReason.EXPIRED, PAST_RETENTION, limits));
+        forEach(
+                runs.start(),
+                to,
+                DeliveryStatus::isWaiting,
+                run -> kill(run, DeadReason.EXPIRED, PAST_RETENTION, limits));
     }
 
     /// The first records that have to be written to the dead-letter topic, in order.

@@ -39,13 +39,17 @@ final class OverdueRecords {
                 || !lookahead.mayContinue()
                 || records.deadCount() >= MAX_DEAD) return;
         isReading = true;
-        lookahead.advance().thenAccept(_ -> Shards.execute(source.shard(), () -> {
-            isReading = false;
-            // the retention may have been raised meanwhile
-            long stillExpiredEnd = source.partition().isLeader()
-                    ? Math.min(expiredEnd, source.partition().deletions().jobs().expiredEnd())
-                    : 0;
-            if (lookahead.end() > knownEnd) pass(state, overdueEnd, stillExpiredEnd);
-        }));
+        lookahead
+                .advance()
+                .thenAccept(_ -> Shards.execute(source.shard(), () -> {
+                    isReading = false;
+                    // the retention may have been raised meanwhile
+                    long stillExpiredEnd = source.partition().isLeader()
+                            ? Math.min(
+                                    expiredEnd,
+                                    source.partition().deletions().jobs().expiredEnd())
+                            : 0;
+                    if (lookahead.end() > knownEnd) pass(state, overdueEnd, stillExpiredEnd);
+                }));
     }
 }

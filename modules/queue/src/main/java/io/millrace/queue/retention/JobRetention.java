@@ -29,7 +29,8 @@ public final class JobRetention {
     private record Asked(Partition partition, List<Queues.Reader> queues) {
 
         SharePartition key(Queues.Reader queue) {
-            return new SharePartition(queue.group(), queue.topicId(), partition.id().index());
+            return new SharePartition(
+                    queue.group(), queue.topicId(), partition.id().index());
         }
     }
 

@@ -331,7 +331,8 @@ final class DeadLetterWriter implements DeadLetters {
         /// The dead letters keep the offsets of their records. A record that was sent back to the group alone is
         /// always copied, because no client can read it at its source.
         private RecordRangeReader.Mapping toDeadLetters() {
-            boolean isCopied = topics.copiesRecords(owner.image(), id.group()) || isDeletedWhenConsumed() || isPastRetention();
+            boolean isCopied =
+                    topics.copiesRecords(owner.image(), id.group()) || isDeletedWhenConsumed() || isPastRetention();
             long nowMs = clock.wallMs();
             return (batch, record) -> {
                 if (!batch.isAddressed())

@@ -59,7 +59,11 @@ final class Expiry {
     static boolean isDue(Partition partition, ManifestSummary summary, long nowMs) {
         return summary.oldest().endOffset() <= partition.deletions().input().firstKeptOffset()
                 || (summary.oldest().endOffset() <= partition.deletions().jobs().limit()
-                        && hasExpired(summary.oldest(), partition.tiers().logConfig(), totalBytes(partition, summary), nowMs));
+                        && hasExpired(
+                                summary.oldest(),
+                                partition.tiers().logConfig(),
+                                totalBytes(partition, summary),
+                                nowMs));
     }
 
     /// Lets the unfinished jobs in the first object become dead letters, if their time has come. The run that then
@@ -116,7 +120,14 @@ final class Expiry {
                         () -> leadership
                                 .partition()
                                 .filter(partition ->
-                                        partition.tiers().logConfig().equals(config) && droppedEnd <= Math.max(firstKeptOffset, partition.deletions().jobs().limit()))))
+                                        partition.tiers().logConfig().equals(config)
+                                                && droppedEnd
+                                                        <= Math.max(
+                                                                firstKeptOffset,
+                                                                partition
+                                                                        .deletions()
+                                                                        .jobs()
+                                                                        .limit()))))
                 .andFinally(change::close);
     }
 

@@ -112,7 +112,8 @@ final class PartitionLeader {
             runChange("its objects cannot be dropped", this::dropAll);
             return;
         }
-        if (summary != null) Expiry.reportExpiredJobs(partition, summary, access.time().nowMs());
+        if (summary != null)
+            Expiry.reportExpiredJobs(partition, summary, access.time().nowMs());
         if (!canWrite()) return;
         if (isSweepDue(partition)) sweep();
         if (compacted != null) {

@@ -34,7 +34,12 @@ class KeptJobsTest {
     private final TieredCluster cluster = new TieredCluster();
 
     @ParameterizedTest
-    @CsvSource({"true, log.retention.ms", "false, log.retention.ms", "true, log.retention.bytes", "false, log.retention.bytes"})
+    @CsvSource({
+        "true, log.retention.ms",
+        "false, log.retention.ms",
+        "true, log.retention.bytes",
+        "false, log.retention.bytes"
+    })
     void aDefaultRetentionStopsAtTheFirstUnfinishedJobOfAnyQueue(boolean isTiered, String limit) {
         createQueue("remote.storage.enable=" + isTiered);
         addQueue("audit");
@@ -114,15 +119,20 @@ class KeptJobsTest {
     private void set(ConfigResource resource, String name, String value) {
         var edits = new ConfigEdits(resource, List.of(new ConfigEdit(name, Op.SET, value)));
         cluster.submit(new AlterConfigs(List.of(edits), false));
-        cluster.await(name + " is set", () -> value.equals(cluster.nodes.image().config(resource).get(name)));
+        cluster.await(
+                name + " is set",
+                () -> value.equals(cluster.nodes.image().config(resource).get(name)));
     }
 
     private void finishBefore(String queue, long offset) {
-        var broker = Objects.requireNonNull(TestCluster.process(cluster.nodes.node(1)).brokerRuntime());
+        var broker = Objects.requireNonNull(
+                TestCluster.process(cluster.nodes.node(1)).brokerRuntime());
         var shard = broker.shards().all().getFirst();
         var key = new SharePartition(queue, cluster.leader(TOPIC).topicId(), 0);
         var done = new Promise<Errors>();
-        shard.loop().execute(() -> broker.shares().stateStore().reset(shard, key, offset).thenAccept(done::complete));
+        shard.loop()
+                .execute(() ->
+                        broker.shares().stateStore().reset(shard, key, offset).thenAccept(done::complete));
         cluster.await("the progress is stored", done::isDone);
         assertEquals(Errors.NONE, done.value());
     }

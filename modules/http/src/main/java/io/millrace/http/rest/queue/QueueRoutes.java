@@ -23,7 +23,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/v1/queues`: lists, creates, changes, pauses, purges and deletes queues, and sends their dead letters back.
+/// `/api/v1/queues`: lists, creates, changes, pauses, purges and deletes queues, and sends their dead letters
+/// back.
 public final class QueueRoutes {
 
     private QueueRoutes() {}
@@ -93,7 +94,8 @@ public final class QueueRoutes {
         var name = request.parameter("queue");
         QueueBodies.requireNoFields(request.body().array());
         var plan = QueuePause.plan(request.kafka(), name, isPaused);
-        return DryRun.run(request, plan, _ -> RestResponse.ofTree(200, documents().pause(name, isPaused)));
+        return DryRun.run(
+                request, plan, _ -> RestResponse.ofTree(200, documents().pause(name, isPaused)));
     }
 
     /// `POST queues/{queue}/purge`
