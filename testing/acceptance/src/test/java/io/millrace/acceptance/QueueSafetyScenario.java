@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -26,11 +27,13 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
@@ -385,6 +388,16 @@ class QueueSafetyScenario {
                     TopicAuthorizationException.class,
                     assertThrows(ExecutionException.class, refused::get).getCause());
         }
+        var settings =
+                new HashMap<String, Object>(AccessScenario.login(WITH_LOGIN, "SCRAM-SHA-512", "acme", "a-secret"));
+        settings.put("group.id", "acme.early");
+        try (var member = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("ledger"));
+            assertThrows(TopicAuthorizationException.class, () -> ShareMembers.poll(member, 1));
+        }
+        assertFalse(run("group list").contains("acme.early"), "a subscription would be recorded for a later queue");
+        var refusal = post(acme, 403, "share-groups/acme.early/receive", "{'topics': ['ledger']}");
+        assertTrue(refusal.toString().contains("read topic ledger"), refusal::toString);
         run("acl allow acme read topic ledger");
         post(acme, 201, "queues", "{'name': 'acme.ledger', 'topic': 'ledger'}");
         assertEquals(

@@ -4,6 +4,8 @@ import static io.millrace.broker.access.AccessCheck.errorUnless;
 import static io.millrace.broker.access.AccessCheck.forEach;
 import static io.millrace.broker.access.AccessCheck.joined;
 
+import io.millrace.config.GroupSettings;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.access.Operation;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.operation.DeadLetterTopicOperation;
@@ -27,8 +29,10 @@ import org.apache.kafka.common.protocol.Errors;
 final class ShareGroupChecks {
 
     static final AccessCheck<ShareGroupHeartbeatRequestData, ShareGroupHeartbeatResponseData> HEARTBEAT =
-            GroupChecks.ofSubscriber(
-                    ShareGroupHeartbeatRequestData::groupId, ShareGroupHeartbeatRequestData::subscribedTopicNames);
+            GroupChecks.<ShareGroupHeartbeatRequestData, ShareGroupHeartbeatResponseData>ofSubscriber(
+                            ShareGroupHeartbeatRequestData::groupId,
+                            ShareGroupHeartbeatRequestData::subscribedTopicNames)
+                    .then(AccessCheck.requires(ShareGroupChecks::checkQueueSubscription));
 
     /// A group is not described if one of its members has a topic that the client may not describe.
     static final AccessCheck<ShareGroupDescribeRequestData, ShareGroupDescribeResponseData> DESCRIBE =
@@ -82,6 +86,19 @@ final class ShareGroupChecks {
                             }));
 
     private ShareGroupChecks() {}
+
+    /// Retention waits for the topics of a queue, which only a reader may ask for. That includes a user who could
+    /// make a queue of the group after the subscription.
+    private static Errors checkQueueSubscription(RequestContext context, ShareGroupHeartbeatRequestData request) {
+        var topics = request.subscribedTopicNames();
+        var access = context.access();
+        if (topics == null || topics.stream().allMatch(topic -> access.allowsForTopic(Operation.READ, topic)))
+            return Errors.NONE;
+        var settings = context.image().config(ConfigResource.group(request.groupId()));
+        boolean mayBeQueue = GroupSettings.isQueue(settings.keySet())
+                || access.allowsForGroup(Operation.ALTER_CONFIGS, request.groupId());
+        return errorUnless(!mayBeQueue, Errors.TOPIC_AUTHORIZATION_FAILED);
+    }
 
     /// A refused topic has its errors in its partitions. The request that creates a dead-letter topic names no
     /// partitions, so it must be refused as a whole, or the response would look like a success.

@@ -17,6 +17,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -127,6 +128,7 @@ final class ShareMembership implements AutoCloseable {
             return;
         }
         if (code == Errors.GROUP_AUTHORIZATION_FAILED) throw GroupAuthorizationException.forGroupId(group());
+        if (code == Errors.TOPIC_AUTHORIZATION_FAILED) throw new TopicAuthorizationException(Set.of(topic()));
         if (code != Errors.NONE) throw code.exception(response.errorMessage());
         epoch = response.memberEpoch();
         intervalMs = response.heartbeatIntervalMs();

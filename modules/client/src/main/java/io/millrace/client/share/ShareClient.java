@@ -66,6 +66,10 @@ public final class ShareClient implements AutoCloseable {
                 requireRights(requests, topics);
             }
             return new Receive(requests, options, entry, waitPermits).run(watchWorker);
+        } catch (ClientException e) {
+            // the coordinator does not say which topic it refuses
+            if (e.is(Errors.TOPIC_AUTHORIZATION_FAILED)) requireRights(requests, topics);
+            throw e;
         }
     }
 
