@@ -21,9 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.protocol.Errors;
@@ -42,7 +40,7 @@ final class ShareGroupSync {
     private final SourceCluster source;
     private final Map<String, Map<TopicPartition, Long>> copied = new HashMap<>();
 
-    /// The groups that were paused at the source when it was last asked.
+    /// The groups whose pause at the source has been copied.
     private final Set<String> paused = new HashSet<>();
 
     ShareGroupSync(LocalCluster cluster, SourceCluster source) {
@@ -107,27 +105,32 @@ final class ShareGroupSync {
                                     : !own.containsKey(entry.name()))
                             .map(entry ->
                                     new ConfigCommand.ConfigEdit(entry.name(), ConfigCommand.Op.SET, entry.value()))
-                            .collect(Collectors.toCollection(ArrayList::new));
-                    if (link.spec().prefix().isEmpty())
-                        results.forEach(result -> followPause(group, result).ifPresent(edits::add));
-                    return Task.collect(
-                            edits,
-                            edit -> cluster.change(new ConfigCommand.AlterConfigs(
-                                    List.of(new ConfigCommand.ConfigEdits(resource, List.of(edit))), false)));
+                            .toList();
+                    var followed = link.spec().prefix().isEmpty() ? results : List.<DescribeConfigsResult>of();
+                    return Task.collect(edits, edit -> change(group, edit))
+                            .then(_ -> Task.collect(followed, result -> followPause(group, result)));
                 });
     }
 
     /// A queue that moves here must not be resumed by that. Only changes at the source follow, so that the link
     /// does not undo a pause or resumption in this cluster.
-    private Optional<ConfigCommand.ConfigEdit> followPause(String group, DescribeConfigsResult source) {
-        if (source.errorCode() != Errors.NONE.code()) return Optional.empty();
+    private Task<?> followPause(String group, DescribeConfigsResult source) {
+        if (source.errorCode() != Errors.NONE.code()) return Task.done();
         boolean isPaused = source.configs().stream()
                 .anyMatch(entry -> entry.name().equals(PAUSED) && "true".equals(entry.value()));
-        if (isPaused && paused.add(group))
-            return Optional.of(new ConfigCommand.ConfigEdit(PAUSED, ConfigCommand.Op.SET, "true"));
-        if (!isPaused && paused.remove(group))
-            return Optional.of(new ConfigCommand.ConfigEdit(PAUSED, ConfigCommand.Op.DELETE, null));
-        return Optional.empty();
+        if (isPaused == paused.contains(group)) return Task.done();
+        var edit = isPaused
+                ? new ConfigCommand.ConfigEdit(PAUSED, ConfigCommand.Op.SET, "true")
+                : new ConfigCommand.ConfigEdit(PAUSED, ConfigCommand.Op.DELETE, null);
+        return change(group, edit).onSuccess(_ -> {
+            if (isPaused) paused.add(group);
+            else paused.remove(group);
+        });
+    }
+
+    private Task<?> change(String group, ConfigCommand.ConfigEdit edit) {
+        var edits = new ConfigCommand.ConfigEdits(ConfigResource.group(group), List.of(edit));
+        return cluster.change(new ConfigCommand.AlterConfigs(List.of(edits), false));
     }
 
     void forget(String group) {
