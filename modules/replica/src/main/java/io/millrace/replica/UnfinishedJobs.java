@@ -29,6 +29,9 @@ public final class UnfinishedJobs {
     private @Nullable Report report;
     private @Nullable ExpiredObjects expiredObjects;
 
+    /// The end of the first object in the store if that exceeds the retention in effect; else 0.
+    private long overdueObjectEnd;
+
     UnfinishedJobs(Partition partition, ShardReplication replication) {
         this.partition = partition;
         this.replication = replication;
@@ -101,12 +104,31 @@ public final class UnfinishedJobs {
             expiredObjects = new ExpiredObjects(retention, end);
     }
 
-    /// Without queues, retention might delete the records before this offset. The ages of objects are not known
-    /// here, so all records count that are only in the store.
+    /// The first object in the store ends at `end` and exceeds the retention in effect; 0 if it does not.
+    public void onFirstObjectOverdue(long end) {
+        overdueObjectEnd = end;
+    }
+
+    /// Without queues, retention would delete the records before this offset, and perhaps further objects.
     public long overdueEnd() {
         var log = partition.config().log();
         if (!log.deletesOldSegments()) return 0;
-        return Math.max(partition.tiers().localStartOffset(), localEnd(log.retentionMs(), log.retentionBytes()));
+        return Math.max(overdueObjectEnd, localEnd(log.retentionMs(), log.retentionBytes()));
+    }
+
+    /// Without queues, retention or compaction might remove records before this offset. The ages of objects are
+    /// not known here, so all records count that are only in the store.
+    public long removableEnd() {
+        long inStore = partition.config().log().deletesOldSegments()
+                ? partition.tiers().localStartOffset()
+                : 0;
+        return Math.max(inStore, wantedEnd());
+    }
+
+    private long wantedEnd() {
+        if (!partition.config().isCompacted()) return overdueEnd();
+        var active = partition.tiers().local().segmentAt(partition.highWatermark());
+        return Math.max(overdueEnd(), active.offsets().first());
     }
 
     /// The end of the local segments that exceed these limits; 0 if there are none.
@@ -116,12 +138,11 @@ public final class UnfinishedJobs {
         return end > partition.log().startOffset() ? end : 0;
     }
 
-    /// The records that the slowest queue keeps, if the local retention would delete some of them.
+    /// The records that the slowest queue keeps, if retention or compaction waits for some of them.
     Optional<HeldRecords> held() {
-        var log = partition.config().log();
-        if (report == null || !log.deletesOldSegments()) return Optional.empty();
+        if (report == null) return Optional.empty();
         long first = Math.max(limit(), partition.logStartOffset());
-        return first < localEnd(log.retentionMs(), log.retentionBytes())
+        return first < wantedEnd()
                 ? Optional.of(new HeldRecords(report.slowest().group(), partition.highWatermark() - first))
                 : Optional.empty();
     }

@@ -101,7 +101,7 @@ public final class JobRetention {
                 || shard.image().isCopy(partition.topicId())
                 || shard.image().remoteLogs().undo().isLocked(partition.topicId())) return;
         long expiredEnd = jobs.expiredEnd();
-        long overdueEnd = Math.max(expiredEnd, jobs.overdueEnd());
+        long overdueEnd = Math.max(expiredEnd, jobs.removableEnd());
         for (var queue : asked.queues()) {
             var key = asked.key(queue);
             // a queue lacks a state in a new partition until a worker comes; a deleted group must not get one

@@ -381,13 +381,13 @@ final class DeadLetterWriter implements DeadLetters {
         /// these dead letters, the group could not get past it. But the records must stay for them to be of
         /// use.
         private void writeUnreadable(OffsetRange offsets) {
-            if (isDeletedWhenConsumed()) {
+            if (isDeletedWhenConsumed() || isPastRetention()) {
                 logProblem(
                         id,
                         source.topic(),
                         ("the batch at offset %d of partition %d cannot be read, and would be deleted. Raise"
                                         + " max.decompressed.message.bytes of the nodes, or remove"
-                                        + " retention.consumers from the topic")
+                                        + " the retention from the topic")
                                 .formatted(offsets.first(), id.partition()));
                 result.complete(Errors.POLICY_VIOLATION);
                 return;

@@ -71,6 +71,9 @@ final class Expiry {
     static void reportExpiredJobs(Partition partition, ManifestSummary summary, long nowMs) {
         var jobs = partition.deletions().jobs();
         if (jobs.queues().isEmpty()) return;
+        boolean isOverdue =
+                hasExpired(summary.oldest(), partition.tiers().logConfig(), totalBytes(partition, summary), nowMs);
+        jobs.onFirstObjectOverdue(isOverdue ? summary.oldest().endOffset() : 0);
         var chosen = jobs.chosenRetention();
         if (exceeds(summary.oldest(), chosen.ms(), chosen.bytes(), totalBytes(partition, summary), nowMs))
             jobs.onObjectsExpired(chosen, summary.oldest().endOffset());

@@ -12,8 +12,10 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.retention.HeldRecords;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,9 +47,11 @@ class KeptJobsTest {
         addQueue("audit");
         writeJobs();
         finishBefore("audit", JOBS);
+        if (isTiered) cluster.awaitCold(TOPIC);
         set(ConfigResource.ALL_BROKERS, limit, "1");
         cluster.runFor(WAIT_MS);
         assertEquals(0, start());
+        assertEquals(Optional.of(new HeldRecords(QUEUE, JOBS)), held());
 
         finishBefore(QUEUE, 20);
         cluster.await("finished jobs go", () -> start() > 0);
@@ -87,6 +91,7 @@ class KeptJobsTest {
         writeJobs();
         cluster.runFor(2 * WAIT_MS);
         assertEquals(TieredUploadTest.offsets(0, JOBS), cluster.client.readAll(TOPIC, 0));
+        assertEquals(Optional.of(new HeldRecords(QUEUE, JOBS)), held());
 
         finishBefore(QUEUE, 20);
         cluster.runFor(2 * WAIT_MS);
@@ -100,6 +105,10 @@ class KeptJobsTest {
             cluster.write(TOPIC, new BatchBuilder(), "same");
             if (i % 5 == 0) cluster.runFor(1_000);
         }
+    }
+
+    private Optional<HeldRecords> held() {
+        return cluster.leader(TOPIC).deletions().consumed().held();
     }
 
     private long start() {
