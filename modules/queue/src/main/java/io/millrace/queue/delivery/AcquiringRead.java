@@ -120,7 +120,7 @@ final class AcquiringRead {
                 if (result == null) yield selected.isAtUnknownGaps() ? findGaps() : run();
                 visible.readAhead(records.firstNewOffset(), maxBytes);
                 yield result instanceof AcquireResult.Acquired acquired
-                        ? TrimmedBatches.of(source, acquired, selected.used())
+                        ? TrimmedBatches.of(source, acquired, selected.used(), request.maxBytes())
                         : Promise.completed(result);
             }
         });

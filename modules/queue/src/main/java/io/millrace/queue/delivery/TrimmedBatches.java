@@ -22,8 +22,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 /// small part of what the producer has sent together. Belongs to the loop of the partition.
 final class TrimmedBatches {
 
-    /// Batches up to this size are sent as they are.
-    private static final int MAX_UNTRIMMED_BYTES = 3 << 10;
+    /// Sending so many bytes from the file for each record costs no more than parsing them.
+    private static final long MAX_UNTRIMMED_BYTES_PER_RECORD = 3 << 10;
 
     /// Encoding a record costs more than sending it from the file. So batches are trimmed only if they shrink to
     /// this part of their size.
@@ -49,9 +49,11 @@ final class TrimmedBatches {
 
     /// The same records in fewer bytes, or else `whole`.
     ///
-    /// @param batches those of `whole` from which the member gets records
-    static Promise<AcquireResult> of(DeliverySource source, Acquired whole, List<UsedBatch> batches) {
-        if (whole.sizeBytes() <= MAX_UNTRIMMED_BYTES) return Promise.completed(whole);
+    /// @param batches  those of `whole` from which the member gets records
+    /// @param maxBytes what the member has asked for, or its quota allows
+    static Promise<AcquireResult> of(DeliverySource source, Acquired whole, List<UsedBatch> batches, int maxBytes) {
+        if (whole.sizeBytes() <= Math.min(maxBytes, whole.count() * MAX_UNTRIMMED_BYTES_PER_RECORD))
+            return Promise.completed(whole);
         long neededBytes = 0;
         for (var batch : batches) neededBytes += batch.neededBytes();
         if (neededBytes > Math.min(MAX_TRIMMED_BYTES, whole.sizeBytes() / MIN_SHRINK_FACTOR))
