@@ -1,6 +1,5 @@
 package io.millrace.broker;
 
-import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import io.millrace.metadata.quota.QuotaType;
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.ClientState;
@@ -13,6 +12,7 @@ import io.millrace.wire.ThrottleTime;
 import java.util.EnumMap;
 import java.util.Map;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -31,7 +31,7 @@ final class RequestThrottle {
     /// One second of a thread is 100 percent.
     private static final double NS_PER_PERCENT = 1e7;
 
-    /// The longest pause after a request of a share session. Clients give up acknowledgements that they cannot send
+    /// The longest pause after a request of a share session. Clients drop acknowledgements that they cannot send
     /// for a few seconds. The quota holds nevertheless, since a member gets no records while it is above it.
     private static final long MAX_SHARE_PAUSE_NS = 1_000 * NS_PER_MS;
 

@@ -216,7 +216,9 @@ public final class HostileNameSteps {
             var shown = text.out() + text.err();
             var found = problemsIn(shown + json.err());
             if (UNPRINTABLE.matcher(json.out()).find()) found.add("has a control character in JSON");
-            if (mustShowName && (text.exitCode() != 0 || !shown.contains(MARK))) found.add("does not show the name");
+            // why fails as soon as it finds a cause, and the open transaction becomes one after 10 seconds
+            boolean hasFailed = text.exitCode() != 0 && !(line.startsWith("+ why") && shown.contains("transaction"));
+            if (mustShowName && (hasFailed || !shown.contains(MARK))) found.add("does not show the name");
             if (shown.contains("unknown option") || shown.contains("unknown command")) found.add("is not valid");
             if (!found.isEmpty()) problems.add(line + " " + found + ": " + NameText.printable(shown));
         }

@@ -165,7 +165,9 @@ class QueueCommandsScenario {
         assertShows("Q is paused", run(ExitCode.OK, "queue list").err());
         assertShows("queue Q is paused", json("status").get("next").toString());
         var why = api.get("consumer-groups/" + queue + "/why");
-        assertEquals(List.of("paused"), why.findValuesAsText("cause"));
+        var causes = why.findValuesAsText("cause");
+        causes.remove("no_members"); // the HTTP worker leaves when it has been idle for a while
+        assertEquals(List.of("paused"), causes);
         assertShows("is paused, with 1 record", why.get("status").asText());
 
         run(ExitCode.OK, "queue create Q");
