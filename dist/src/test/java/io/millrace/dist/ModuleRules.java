@@ -106,6 +106,7 @@ final class ModuleRules {
                     "io/millrace/broker/UserRequestHandler",
                     "io/millrace/broker/audit/AuditLog",
                     "io/millrace/broker/group/GroupCoordinator",
+                    "io/millrace/broker/group/QueueTopicRecorder",
                     "io/millrace/broker/security/ExpiredTokenDeletion",
                     "io/millrace/broker/security/OwnerGroups",
                     "io/millrace/broker/txn/TransactionCoordinator"));
