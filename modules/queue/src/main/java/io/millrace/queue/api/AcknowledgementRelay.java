@@ -32,6 +32,11 @@ final class AcknowledgementRelay {
     /// The member's response waits so long at most, and with it the news of the new leader.
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+    /// The new leader may learn of its role later than this node, and is asked again for a second.
+    private static final int MAX_ATTEMPTS = 20;
+
+    private static final long RETRY_DELAY_NS = 50_000_000;
+
     private final Function<Shard, BrokerClients> brokers;
 
     /// @param brokers returns the clients of a shard's event loop
@@ -41,14 +46,29 @@ final class AcknowledgementRelay {
 
     /// Completes with NONE if the leader has stored them, and else with `NOT_LEADER_OR_FOLLOWER`.
     Promise<Errors> send(Shard caller, SharePartition key, String member, List<Acknowledgement> acknowledgements) {
+        return send(caller, key, request(key, member, acknowledgements), 1);
+    }
+
+    private Promise<Errors> send(Shard caller, SharePartition key, ShareAcknowledgeRequestData request, int attempt) {
         var image = caller.image();
         int leader = image.partition(new PartitionId(image.sourceId(key.topicId()), key.partition()))
                 .map(PartitionState::leader)
                 .orElse(PartitionState.NO_LEADER);
         if (leader == PartitionState.NO_LEADER) return Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
         return brokers.apply(caller)
-                .send(leader, ApiKeys.SHARE_ACKNOWLEDGE, VERSION, request(key, member, acknowledgements), TIMEOUT)
-                .map(outcome -> isStored(outcome) ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER);
+                .send(leader, ApiKeys.SHARE_ACKNOWLEDGE, VERSION, request, TIMEOUT)
+                .flatMap(outcome -> {
+                    if (has(outcome, Errors.NONE)) return Promise.completed(Errors.NONE);
+                    if (attempt == MAX_ATTEMPTS || !has(outcome, Errors.NOT_LEADER_OR_FOLLOWER))
+                        return Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
+                    var later = new Promise<Errors>();
+                    caller.loop()
+                            .schedule(
+                                    RETRY_DELAY_NS,
+                                    () -> send(caller, key, request, attempt + 1)
+                                            .thenAccept(later::complete));
+                    return later;
+                });
     }
 
     /// As a lease, which needs no session and is not passed on again.
@@ -74,10 +94,10 @@ final class AcknowledgementRelay {
         return request;
     }
 
-    private static boolean isStored(Outcome outcome) {
+    private static boolean has(Outcome outcome, Errors code) {
         return outcome instanceof Outcome.Response(ShareAcknowledgeResponseData response)
                 && response.responses().stream()
                         .flatMap(topic -> topic.partitions().stream())
-                        .anyMatch(partition -> partition.errorCode() == Errors.NONE.code());
+                        .anyMatch(partition -> partition.errorCode() == code.code());
     }
 }

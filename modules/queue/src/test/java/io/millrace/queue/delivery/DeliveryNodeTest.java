@@ -65,6 +65,9 @@ abstract class DeliveryNodeTest {
     /// The result of further writes to the dead-letter topic.
     Errors deadLetterError = Errors.NONE;
 
+    /// Stands for the other nodes.
+    BrokerClient peer = BrokerClient.NO_PEERS;
+
     LookaheadMemory memory = new LookaheadMemory(64 << 20, MemoryAccount.UNLIMITED);
 
     @SuppressWarnings("NullAway.Init")
@@ -143,7 +146,7 @@ abstract class DeliveryNodeTest {
         requests = new ShareRequests(
                 new ShareDeliveries(fixture.shards, context, new DeliveryMetrics(metrics), memory),
                 new SessionLimits(4, 100),
-                _ -> new BrokerClients(_ -> BrokerClient.NO_PEERS));
+                _ -> new BrokerClients(_ -> peer));
         a = new ShareMember(fixture, requests, "a", 0);
         b = new ShareMember(fixture, requests, "b", 1);
     }

@@ -9,8 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.Promise;
 import io.millrace.request.ShardFixture;
+import io.millrace.rpc.BrokerClient;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
+import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
+import org.apache.kafka.common.message.ShareAcknowledgeResponseData.PartitionData;
+import org.apache.kafka.common.message.ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.Test;
@@ -116,6 +125,32 @@ class ShareSessionTest extends DeliveryNodeTest {
         moveLeaders();
         passSeconds(30);
         assertEquals(List.of(Errors.NOT_LEADER_OR_FOLLOWER), fetchErrors());
+    }
+
+    /// The former leader may learn of the change first.
+    @Test
+    void anAcknowledgementIsPassedOnUntilTheNewLeaderLeads() {
+        var codes = new ArrayDeque<>(List.of(Errors.NOT_LEADER_OR_FOLLOWER, Errors.NONE));
+        peer = new BrokerClient() {
+            @Override
+            public Promise<Outcome> send(ApiKeys api, short version, ApiMessage request, Duration timeout) {
+                var topic = new ShareAcknowledgeTopicResponse();
+                topic.partitions()
+                        .add(new PartitionData().setErrorCode(codes.remove().code()));
+                var response = new ShareAcknowledgeResponseData();
+                response.responses().add(topic);
+                return Promise.completed(new Outcome.Response(response));
+            }
+
+            @Override
+            public void close() {}
+        };
+        append(1);
+        a.fetch(0);
+        moveLeaders();
+        var acknowledged = a.acknowledge(0, 0, ACCEPT);
+        fixture.advanceTime(100);
+        assertEquals(Errors.NONE.code(), code(acknowledged));
     }
 
     private void moveLeaders() {
