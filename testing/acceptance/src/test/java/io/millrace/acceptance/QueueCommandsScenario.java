@@ -162,6 +162,10 @@ class QueueCommandsScenario {
         awaitCounts(queue, "1 0 0 0 0");
 
         assertShows("queue resume Q", run(ExitCode.OK, "queue describe Q").out());
+        assertShows(
+                "Q is paused",
+                run(ExitCode.OK, "consume Q --share-group Q --max 1 --timeout 2s")
+                        .err());
         assertShows("Q is paused", run(ExitCode.OK, "queue list").err());
         assertShows("queue Q is paused", json("status").get("next").toString());
         var why = api.get("consumer-groups/" + queue + "/why");

@@ -1,15 +1,21 @@
 package io.millrace.cli.records;
 
+import static io.millrace.model.NameText.shellWord;
+
 import io.millrace.cli.records.ShareMember.Delivery;
 import io.millrace.cli.records.ShareSession.Verdict;
 import io.millrace.client.RequestSender;
+import io.millrace.client.config.Setting;
 import io.millrace.client.group.GroupOffsets;
+import io.millrace.config.GroupSettings;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /// The poll loop of `consume --share-group`: prints what the group delivers until the maximum is reached, the user
@@ -92,11 +98,18 @@ final class ShareConsumeLoop {
                     .sum();
             if (remaining == 0 && printed == 0) earlier.explain();
             if (remaining == 0) return;
-            notes.accept(
-                    "group %s delivers nothing now; %d records are with other members, or have to wait, as for a download"
-                            .formatted(group, remaining));
+            notes.accept(whyNothingIsDelivered(kafka, group, remaining));
             return;
         }
+    }
+
+    private static String whyNothingIsDelivered(RequestSender kafka, String group, long remaining)
+            throws IOException, InterruptedException {
+        var settings = Setting.of(kafka, ConfigResource.Type.GROUP, group).orElse(List.of());
+        return Setting.valueIn(settings, GroupSettings.SHARE_PAUSED).equals("true")
+                ? "queue %s is paused; to go on, type: millrace queue resume %s".formatted(group, shellWord(group))
+                : "group %s delivers nothing now; %d records are with other members, or have to wait, as for a download"
+                        .formatted(group, remaining);
     }
 
     private boolean shouldContinue() {

@@ -51,7 +51,12 @@ final class ShareMember implements AutoCloseable {
         Optional<String> acknowledge(List<ConsumerRecord<byte[], byte[]>> some, Verdict verdict)
                 throws InterruptedException {
             var code = session.acknowledge(topicId, some.stream().map(Place::of).toList(), verdict);
-            return code == Errors.NONE ? Optional.empty() : Optional.of(code.message());
+            return switch (code) {
+                case NONE -> Optional.empty();
+                case NOT_LEADER_OR_FOLLOWER -> Optional.of("its partition has got another leader");
+                case INVALID_RECORD_STATE -> Optional.of("its lock has expired");
+                default -> Optional.of(code.message());
+            };
         }
     }
 
