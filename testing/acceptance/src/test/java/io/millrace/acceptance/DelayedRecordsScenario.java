@@ -109,9 +109,11 @@ class DelayedRecordsScenario {
     }
 
     private static void cancel(HttpApi http, String topic) {
-        var message = "{\"key\": \"k\", \"value\": 1, \"partition\": %d, \"headers\": {\"deliver-after\": \"1h\"}}";
-        for (int partition : List.of(0, 0, 1))
-            http.expect(201, "POST", topic + "/messages", message.formatted(partition));
+        for (int partition : List.of(0, 0, 1)) {
+            var message = "{'key': 'k', 'value': 1, 'partition': %d, 'headers': {'deliver-after': '1h'}}"
+                    .formatted(partition);
+            http.expect(201, "POST", topic + "/messages", message.replace('\'', '"'));
+        }
         var path = topic + "/delayed/cancel";
         assertEquals(
                 List.of(0, 1, 2, 0),

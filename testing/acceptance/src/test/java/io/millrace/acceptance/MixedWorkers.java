@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
@@ -71,7 +72,7 @@ final class MixedWorkers implements AutoCloseable {
     /// Kills the worker if it runs, and starts another of its kind.
     void restart(String name) {
         kill(name);
-        running.put(name, starters.get(name).get());
+        running.put(name, Objects.requireNonNull(starters.get(name)).get());
     }
 
     private void kill(String name) {

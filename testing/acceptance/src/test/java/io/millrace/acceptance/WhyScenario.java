@@ -479,6 +479,8 @@ class WhyScenario {
     @Test
     void aLossToRetentionIsACauseUntilTheOffsetsAreReset() throws Exception {
         leaveUnread("expired");
+        // a plain share group, since the jobs of a queue would become dead letters
+        broker.run("config unset share.queue.topics share.retry.backoff.ms --group expired.q");
         broker.run("group reset-offsets expired.kafka --topic expired.in --to earliest --execute");
         broker.run("topic delete-records expired.in --partition 0 --before 1 --yes");
         broker.run("config set retention.ms=1ms --topic expired.in --allow-loss");

@@ -9,7 +9,7 @@ import io.millrace.config.GroupSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.config.ConfigResource.Type;
+import org.apache.kafka.common.config.ConfigResource;
 
 /// Pauses or resumes a queue. When a pause has run, no node hands out another job.
 ///
@@ -46,6 +46,6 @@ public record QueuePause(String queue, boolean isPaused) implements Step {
         var name = GroupSettings.SHARE_PAUSED.name();
         return isPaused
                 ? ChangeSettings.ofGroup(queue, Map.of(name, "true"))
-                : ChangeSettings.reset(Type.GROUP, queue, List.of(name));
+                : ChangeSettings.reset(ConfigResource.Type.GROUP, queue, List.of(name));
     }
 }

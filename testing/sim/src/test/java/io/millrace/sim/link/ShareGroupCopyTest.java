@@ -11,7 +11,6 @@ import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData.AcknowledgementBatch;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
@@ -115,7 +114,11 @@ class ShareGroupCopyTest {
     }
 
     private void setPaused(TestSite where, boolean isPaused) {
-        sites.ok(where.admin.setConfig(Type.GROUP, "q", "share.paused", Boolean.toString(isPaused)));
+        sites.ok(where.admin.setConfig(
+                org.apache.kafka.common.config.ConfigResource.Type.GROUP,
+                "q",
+                "share.paused",
+                Boolean.toString(isPaused)));
     }
 
     private boolean isPausedAtMirror() {
