@@ -67,9 +67,10 @@ for attempt in 1 2; do
 done
 
 echo
-echo '# Count, list and delete the messages that wait for their time'
+echo '# Count, list, cancel and delete the messages that wait for their time'
 request GET "topics/$topic/delayed"
 request GET "topics/$topic/delayed/messages?max=10"
+request POST "topics/$topic/delayed/cancel" --data '{"key": "order-7"}' || echo 'the topic has no delays'
 request DELETE "topics/$topic/delayed"
 
 echo
@@ -121,12 +122,14 @@ request POST "$queue/accept" --data '{"receipts": ["'"$receipt"'"]}'
 request POST "$queue/reject" --data '{"receipts": []}'
 
 echo
-echo '# Create a queue with a topic of its own, change it, look at it, and delete it'
+echo '# Create a queue with a topic of its own, change it, look at it, pause it, and delete it'
 request POST queues --data '{"name": "'"$group"'-mails", "retries": 5, "backoff_ms": 1000}'
 request PATCH "queues/$group-mails" --data '{"ttl_ms": 86400000}'
 request POST "topics/$group-mails/messages" --data '{"value": "a mail"}'
 request GET queues
 request GET "queues/$group-mails"
+request POST "queues/$group-mails/pause"
+request POST "queues/$group-mails/resume"
 request POST "queues/$group-mails/redrive" --data '{"dry_run": true}' || echo 'it has had no dead letter yet'
 request POST "queues/$group-mails/purge?allow_loss=true"
 request DELETE "queues/$group-mails"

@@ -104,8 +104,8 @@ class AdministrationScenario {
         delete topic @, describe_configs topic @, delete topic dlq.@, delete group @, alter_configs group @
 
         topic, records, dead letter
-        dlq redrive dlq.@
-        POST dlq/dlq.@/redrive {}
+        dlq redrive dlq.@ --to topic
+        POST dlq/dlq.@/redrive {"to": "topic"}
         read topic dlq.@, read group dlq.@.redrive
 
         topic, records, dead letter
@@ -425,6 +425,7 @@ class AdministrationScenario {
     /// The routes of dead letters have the field in the body.
     private static String asDryRun(String request) {
         if (request.endsWith("{}")) return request.replace("{}", "{\"dry_run\": true}");
+        if (request.startsWith("POST dlq/")) return request.replace("}", ", \"dry_run\": true}");
         return request.replaceFirst("^\\S+ \\S+", request.contains("?") ? "$0&dry_run=true" : "$0?dry_run=true");
     }
 
