@@ -22,7 +22,9 @@ public record HonouredHeaders(boolean delays, boolean expiry, boolean priorities
 
     public static final HonouredHeaders NONE = new HonouredHeaders(false, false, false);
 
-    private static final String PRIORITY = "priority";
+    /// A whole number: records with a higher one are delivered first. 0 without the header.
+    public static final String PRIORITY = "priority";
+
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,9}");
     private static final Set<String> NAMES =
             Set.of(DueTime.AFTER, DueTime.AT, DueTime.CANCEL, TimeToLive.EXPIRE_AFTER, PRIORITY);
@@ -61,8 +63,7 @@ public record HonouredHeaders(boolean delays, boolean expiry, boolean priorities
         }
         if (priorities && record.hasHeader(PRIORITY)) {
             var text = text(record.lastHeader(PRIORITY));
-            if (!NUMBER.matcher(text).matches())
-                return invalid(PRIORITY, text, "a whole number with up to nine digits");
+            if (!isPriority(text)) return invalid(PRIORITY, text, "a whole number with up to nine digits");
         }
         return Optional.empty();
     }
@@ -87,5 +88,10 @@ public record HonouredHeaders(boolean delays, boolean expiry, boolean priorities
     /// Reads [#toBits].
     public static HonouredHeaders ofBits(byte bits) {
         return new HonouredHeaders((bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0);
+    }
+
+    /// Whether the text of a header is a valid [#PRIORITY].
+    public static boolean isPriority(String text) {
+        return NUMBER.matcher(text).matches();
     }
 }

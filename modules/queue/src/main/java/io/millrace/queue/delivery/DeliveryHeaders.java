@@ -1,25 +1,22 @@
 package io.millrace.queue.delivery;
 
+import static io.millrace.model.record.HonouredHeaders.PRIORITY;
+
 import io.millrace.coordinator.delivery.RecordTraits;
 import io.millrace.model.DurationText;
 import io.millrace.model.IgnoredHeader;
 import io.millrace.model.record.DueTime;
+import io.millrace.model.record.HonouredHeaders;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.TimeToLive;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// What records say about their delivery to share groups. A header with an invalid value counts as missing: it
 /// must not stop the group.
 final class DeliveryHeaders {
-
-    /// A whole number: records with a higher one are delivered first. 0 without the header.
-    static final String PRIORITY = "priority";
-
-    private static final Pattern NUMBER = Pattern.compile("-?\\d{1,9}");
 
     /// Longer values are no numbers.
     private static final int MAX_VALUE_BYTES = 24;
@@ -31,7 +28,7 @@ final class DeliveryHeaders {
 
     static int priority(LogRecord record) {
         var text = text(record, PRIORITY);
-        return !text.isEmpty() && NUMBER.matcher(text).matches() ? Integer.parseInt(text) : 0;
+        return HonouredHeaders.isPriority(text) ? Integer.parseInt(text) : 0;
     }
 
     /// When a record is due that its topic has not delayed; [RecordTraits#DUE] if that is not after `wallMs`.
@@ -56,7 +53,7 @@ final class DeliveryHeaders {
             switch (header.key()) {
                 case PRIORITY -> {
                     if (!settings.order().byPriority()) ignored.add(IgnoredHeader.PRIORITY_OFF);
-                    else if (!NUMBER.matcher(text(record, PRIORITY)).matches())
+                    else if (!HonouredHeaders.isPriority(text(record, PRIORITY)))
                         ignored.add(IgnoredHeader.INVALID_PRIORITY);
                 }
                 case TimeToLive.EXPIRE_AFTER -> {
