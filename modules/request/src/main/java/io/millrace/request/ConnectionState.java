@@ -31,7 +31,7 @@ public final class ConnectionState {
 
     private static final Promise<Boolean> ADMITTED = Promise.completed(true);
 
-    /// Is told that a quota holds the client back.
+    /// Is notified when a quota throttles the client.
     public interface PauseListener {
         void onPaused(long pauseNs);
     }

@@ -82,7 +82,7 @@ public final class OperationChecks {
     public static Decision delayedQuery(RequestContext context, DelayedRecordsOperation.Question question) {
         boolean isAllowed = switch (question.query()) {
             case DelayedQuery.Page _ -> context.access().allowsForTopic(Operation.READ, question.topic());
-            // whoever may cancel the records of a key may know their number
+            // a user who may cancel the records of a key may also count them
             case DelayedQuery.Match _ -> context.access().allowsForTopic(Operation.WRITE, question.topic());
             case DelayedQuery.Count _, DelayedQuery.Purge _ -> true;
         };

@@ -34,7 +34,7 @@ public final class Redrive {
                     && !source.hasReplaced(origin);
         }
 
-        /// Whether the dead letter has the timestamp of its record, by which that is told from a later record.
+        /// Whether the dead letter has the timestamp of its record. That identifies it if the offset is reused.
         boolean hasTimestamp() {
             return origin.sourceTimestampMs(letter.record()) >= 0;
         }
